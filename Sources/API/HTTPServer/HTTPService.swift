@@ -77,7 +77,7 @@ public struct HTTPService: Service {
         let declared = builder.addAPI(to: table, resources: resources)
         chapters = declared.chapters
         apiPaths = table.paths
-        pageServices = builder.addPages(to: table, groups: declared.groups)
+        pageServices = builder.addPages(to: table, beside: declared)
         pagePaths = Array(table.paths.dropFirst(apiPaths.count))
         responder = PathNormalizer(next: RouteResponder(table))
         directHandler = builder.directHandler(serverName: Self.name, logger: logger)

@@ -131,10 +131,11 @@ struct HandlerBuilder {
     }
 
     /// Adds the pages, and returns their dependencies.
-    func addPages(to table: RouteTable, groups: [any RouteGroup]) -> PageServices {
+    func addPages(to table: RouteTable, beside declared: RouteCatalog.Declared) -> PageServices {
         let pageServices = PageServices(
             api: services,
-            groups: groups,
+            groups: declared.groups,
+            declarations: declared.declarations,
             sessions: pages.sessions,
             inspector: services.inspector,
             operations: operations,

@@ -13,8 +13,16 @@ package enum Pages {
     }
 
     static func routes(_ services: PageServices) -> [PageRoute] {
-        let routes = all.compactMap { $0.init(services) }.flatMap(\.routes)
-        return services.api.hasSite ? routes : routes.filter { ClusterPaths.contains($0.path) } + entrancesWithoutSite
+        let declared = all.compactMap { $0.init(services) }.flatMap(\.routes)
+        let served =
+            services.api.hasSite ? declared : declared.filter { ClusterPaths.contains($0.path) } + entrancesWithoutSite
+        return served.map { route in
+            do {
+                return try route.inheritingAccess(from: services.declarations)
+            } catch {
+                preconditionFailure("The form of \(route.path) cannot inherit its access rule: \(error)")
+            }
+        }
     }
 
     /// The redirects that replace the start page and the user's page on a node without the site.

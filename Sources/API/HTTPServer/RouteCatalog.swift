@@ -16,6 +16,8 @@ package enum RouteCatalog {
     /// The parts of the API that a node supports.
     struct Declared {
         let routes: [Route]
+        /// Includes the routes that a node without the site does not serve, because some of its forms name them.
+        let declarations: [Endpoint: Operation]
         let chapters: [APIChapter]
         let groups: [any RouteGroup]
         /// Nil on a node without a platform, which stores no responses.
@@ -28,10 +30,13 @@ package enum RouteCatalog {
         _ dependencies: RouteDependencies
     ) -> Declared {
         var routes: [Route] = []
+        var declarations: [Endpoint: Operation] = [:]
         var chapters: [APIChapter] = []
         var supported: [any RouteGroup] = []
         for group in groups.compactMap({ $0.init(services) }) {
-            let found = group.routes.filter { services.hasSite || ClusterPaths.contains($0.operation.path) }
+            let declared = group.routes
+            for route in declared { declarations[route.operation.endpoint] = route.operation }
+            let found = declared.filter { services.hasSite || ClusterPaths.contains($0.operation.path) }
             // A group of the site also loses its set-up checks and metrics.
             guard services.hasSite || !found.isEmpty else { continue }
             supported.append(group)
@@ -55,6 +60,7 @@ package enum RouteCatalog {
         let documentation = DocumentationRoutes(chapters)
         return Declared(
             routes: routes + documentation.routes,
+            declarations: declarations,
             chapters: documentation.chapters,
             groups: supported,
             replays: replays

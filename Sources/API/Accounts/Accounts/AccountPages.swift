@@ -26,8 +26,20 @@ struct AccountPages: PlatformPageGroup {
     var routes: [PageRoute] {
         [
             PageRoute("/me", for: .users, show: showOverview),
-            PageRoute("/me/settings", for: .users, show: showSettings, send: changeSettings),
-            PageRoute("/me/password", for: .users, show: showPassword, send: changePassword),
+            PageRoute(
+                "/me/settings",
+                for: .users,
+                performing: [.patch("/v1/users/me"), .patch("/v1/users/me/notification-settings")],
+                show: showSettings,
+                send: changeSettings
+            ),
+            PageRoute(
+                "/me/password",
+                for: .users,
+                performing: [.put("/v1/users/me/password")],
+                show: showPassword,
+                send: changePassword
+            ),
             PageRoute(sendingTo: "/me/sessions/{session}", endSession),
         ]
     }

@@ -20,11 +20,35 @@ struct AddressPages: PlatformPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/confirm-email", show: showConfirmation, send: confirm),
-            PageRoute("/restore-email", show: showRestoration, send: restore),
-            PageRoute(sendingTo: "/me/email/confirmation", sendLink),
-            PageRoute("/me/phone", for: .users, show: showPhone, send: confirmPhone),
-            PageRoute(sendingTo: "/me/phone/confirmation", sendCode),
+            PageRoute(
+                "/confirm-email",
+                performing: [.post("/v1/email-confirmations")],
+                show: showConfirmation,
+                send: confirm
+            ),
+            PageRoute(
+                "/restore-email",
+                performing: [.post("/v1/email-changes/undo")],
+                show: showRestoration,
+                send: restore
+            ),
+            PageRoute(
+                sendingTo: "/me/email/confirmation",
+                performing: [.post("/v1/users/me/email/confirmation")],
+                sendLink
+            ),
+            PageRoute(
+                "/me/phone",
+                for: .users,
+                performing: [.post("/v1/users/me/phone/confirm")],
+                show: showPhone,
+                send: confirmPhone
+            ),
+            PageRoute(
+                sendingTo: "/me/phone/confirmation",
+                performing: [.post("/v1/users/me/phone/confirmation")],
+                sendCode
+            ),
         ]
     }
 

@@ -11,7 +11,17 @@ struct ConsentPages: PlatformPageGroup {
         invitations = Invitations(platform.registry)
     }
 
-    var routes: [PageRoute] { [PageRoute("/me/invitations", for: .users, show: show, send: answer)] }
+    var routes: [PageRoute] {
+        [
+            PageRoute(
+                "/me/invitations",
+                for: .users,
+                performing: [.post("/v1/users/me/invitations/accept"), .post("/v1/users/me/invitations/decline")],
+                show: show,
+                send: answer
+            )
+        ]
+    }
 
     private struct Row: Sendable {
         let kind: String

@@ -16,7 +16,9 @@ struct PrivateProfilePages: PlatformPageGroup {
         profiles = PrivateProfiles(platform.services)
     }
 
-    var routes: [PageRoute] { [PageRoute(Self.path, for: .users, show: show, send: save)] }
+    var routes: [PageRoute] {
+        [PageRoute(Self.path, for: .users, performing: [.put("/v1/users/me/private-profile")], show: show, send: save)]
+    }
 
     private struct View: Sendable {
         struct Row: Sendable {

@@ -19,8 +19,23 @@ struct SecondFactorPages: PlatformPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.path, for: .users, show: show, send: change),
-            PageRoute(Self.path + "/setup", for: .users, show: showSetup, send: activate),
+            PageRoute(
+                Self.path,
+                for: .users,
+                performing: [
+                    .post("/v1/users/me/second-factor"), .post("/v1/users/me/second-factor/recovery-codes"),
+                    .post("/v1/users/me/second-factor/remove"),
+                ],
+                show: show,
+                send: change
+            ),
+            PageRoute(
+                Self.path + "/setup",
+                for: .users,
+                performing: [.post("/v1/users/me/second-factor/activate")],
+                show: showSetup,
+                send: activate
+            ),
         ]
     }
 

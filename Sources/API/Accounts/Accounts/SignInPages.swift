@@ -24,13 +24,43 @@ struct SignInPages: PageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/sign-in", keeping: ["next", "username"], show: showSignIn, send: signIn),
-            PageRoute("/sign-in/code", show: Self.showCode, send: checkCode),
+            PageRoute(
+                "/sign-in",
+                keeping: ["next", "username"],
+                performing: [.post("/v1/sessions")],
+                show: showSignIn,
+                send: signIn
+            ),
+            PageRoute("/sign-in/code", performing: [.post("/v1/sessions")], show: Self.showCode, send: checkCode),
             LoginConfirmation(sessions).route,
-            PageRoute("/sign-up", keeping: ["next", "username", "name", "email"], show: showSignUp, send: signUp),
             PageRoute(sendingTo: "/sign-out", for: .everybody, signOut),
-            PageRoute("/forgot-password", keeping: ["username"], show: showForgotten, send: sendLink),
-            PageRoute("/new-password", show: Self.showNewPassword, send: setPassword),
+        ] + accountRoutes
+    }
+
+    /// A node without users' accounts has neither these pages nor the routes that their forms perform.
+    private var accountRoutes: [PageRoute] {
+        guard signUps != nil else { return [] }
+        return [
+            PageRoute(
+                "/sign-up",
+                keeping: ["next", "username", "name", "email"],
+                performing: [.post("/v1/users")],
+                show: showSignUp,
+                send: signUp
+            ),
+            PageRoute(
+                "/forgot-password",
+                keeping: ["username"],
+                performing: [.post("/v1/password-resets")],
+                show: showForgotten,
+                send: sendLink
+            ),
+            PageRoute(
+                "/new-password",
+                performing: [.post("/v1/password-resets/complete")],
+                show: Self.showNewPassword,
+                send: setPassword
+            ),
         ]
     }
 

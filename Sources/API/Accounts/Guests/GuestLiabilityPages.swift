@@ -14,7 +14,7 @@ struct GuestLiabilityPages: PlatformPageGroup {
         liabilities = RefundLiabilities(platform.services)
     }
 
-    var routes: [PageRoute] { [PageRoute(Self.path, for: .admins, show: show, send: repay)] }
+    var routes: [PageRoute] { [PageRoute(Self.path, for: .admins, performing: [.repayGuest], show: show, send: repay)] }
 
     /// A bank transfer that the admin can record.
     private struct Payable {

@@ -22,13 +22,20 @@ struct GuestPages: PlatformPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/guest", show: showRequest, send: requestLink),
+            PageRoute("/guest", performing: [.post("/v1/guests/sign-in-links")], show: showRequest, send: requestLink),
             PageRoute("/guest/open", show: open),
-            PageRoute("/guest/sign-in", show: showSignIn, send: signIn),
+            PageRoute("/guest/sign-in", performing: [.post("/v1/guests/sessions")], show: showSignIn, send: signIn),
             PageRoute(sendingTo: "/guest/sign-out", for: .everybody) { _ in
                 sessions.removingGuestPasses(redirectingTo: "/")
             },
-            PageRoute("/guest/data", for: .users, guests: .address, show: showData, send: erase),
+            PageRoute(
+                "/guest/data",
+                for: .users,
+                guests: .address,
+                performing: [.delete("/v1/guests/me")],
+                show: showData,
+                send: erase
+            ),
             PageRoute("/guest/data/export.json", for: .users, guests: .address) { call in
                 .other(try await personalData.export(of: guest(call), for: call.user()))
             },

@@ -1,4 +1,5 @@
 import APIPageFramework
+import APIRequestHandling
 import APISiteServices
 
 /// Lets users clear the bounce mark, which stops email to an address that the mail server reported as unknown. The
@@ -9,7 +10,7 @@ struct BouncePages: SimplePageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(sendingTo: "/me/bounce") { call in
+            PageRoute(sendingTo: "/me/bounce", performing: [.delete("/v1/users/me/bounce")]) { call in
                 try await call.repeating { try await bounces.clear(for: call.user()) }
                 return ResultView(
                     .lit,

@@ -13,8 +13,21 @@ struct DeliveryPages: SimplePageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.path, for: .admins, keeping: Self.criteria, show: showLog, send: resend),
-            PageRoute("/console/mail-test", for: .admins, show: { _ in testPage(nil) }, send: sendTest),
+            PageRoute(
+                Self.path,
+                for: .admins,
+                keeping: Self.criteria,
+                performing: [.post("/v1/deliveries/{delivery}/redeliver")],
+                show: showLog,
+                send: resend
+            ),
+            PageRoute(
+                "/console/mail-test",
+                for: .admins,
+                performing: [.post("/v1/mail/test")],
+                show: { _ in testPage(nil) },
+                send: sendTest
+            ),
         ]
     }
 

@@ -23,7 +23,13 @@ struct InboxPages: SimplePageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(MenuEntry.inbox.path, for: .users, show: list, send: markRead),
+            PageRoute(
+                MenuEntry.inbox.path,
+                for: .users,
+                performing: [.put("/v1/notifications/read")],
+                show: list,
+                send: markRead
+            ),
             PageRoute(MenuEntry.inbox.path + "/{notification}", for: .users, show: open),
         ]
     }

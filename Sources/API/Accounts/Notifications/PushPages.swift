@@ -19,8 +19,12 @@ struct PushPages: PlatformPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(sendingTo: "/me/push", subscribe),
-            PageRoute(sendingTo: "/me/push/{subscription}", unsubscribe),
+            PageRoute(sendingTo: "/me/push", performing: [.post("/v1/users/me/push-subscriptions")], subscribe),
+            PageRoute(
+                sendingTo: "/me/push/{subscription}",
+                performing: [.delete("/v1/users/me/push-subscriptions/{subscription}")],
+                unsubscribe
+            ),
             PageRoute("/push-worker.js", show: worker),
             PageRoute("/manifest.webmanifest", show: manifest),
         ]

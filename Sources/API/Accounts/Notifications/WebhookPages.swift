@@ -11,8 +11,24 @@ struct WebhookPages: SimplePageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/organizations/{organization}/webhooks", for: .users, show: showAll, send: add),
-            PageRoute("/organizations/{organization}/webhooks/{webhook}", for: .users, show: showOne, send: change),
+            PageRoute(
+                "/organizations/{organization}/webhooks",
+                for: .users,
+                performing: [.post("/v1/organizations/{id}/webhooks")],
+                show: showAll,
+                send: add
+            ),
+            PageRoute(
+                "/organizations/{organization}/webhooks/{webhook}",
+                for: .users,
+                performing: [
+                    .patch("/v1/webhooks/{webhook}"), .delete("/v1/webhooks/{webhook}"),
+                    .post("/v1/webhooks/{webhook}/secret"), .post("/v1/webhooks/{webhook}/test"),
+                    .post("/v1/webhooks/{webhook}/deliveries/{delivery}/redeliver"),
+                ],
+                show: showOne,
+                send: change
+            ),
             PageRoute("/webhooks/{webhook}", for: .users, show: open),
         ]
     }

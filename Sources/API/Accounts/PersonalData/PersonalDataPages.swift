@@ -24,10 +24,22 @@ struct PersonalDataPages: PageGroup {
             PageRoute("/me/data/export.json", for: .users) { call in
                 .other(try await requests.export(of: call.session().user, for: call.user()))
             },
-            PageRoute("/me/data/delete", for: .users, show: showDeletion, send: deleteOwn),
+            PageRoute(
+                "/me/data/delete",
+                for: .users,
+                performing: [.delete("/v1/users/me")],
+                show: showDeletion,
+                send: deleteOwn
+            ),
             PageRoute("/account-deleted", show: showDeleted),
             PageRoute("/console/personal-data", for: .admins, show: showSearch, send: search),
-            PageRoute("/console/personal-data/{user}", for: .admins, show: showUser, send: eraseUser),
+            PageRoute(
+                "/console/personal-data/{user}",
+                for: .admins,
+                performing: [.delete("/v1/users/{id}")],
+                show: showUser,
+                send: eraseUser
+            ),
             PageRoute("/console/personal-data/{user}/export.json", for: .admins) { call in
                 .other(try await requests.export(of: call.id("user"), for: call.user()))
             },

@@ -20,9 +20,27 @@ struct BookPages: PlatformPageGroup {
         [
             PageRoute(BooksVisit.path, for: .users, show: showPeriod),
             PageRoute(BooksVisit.path + "/export", for: .users, show: export),
-            PageRoute(BooksVisit.path + "/close", for: .users, show: showClosing, send: close),
-            PageRoute(BooksVisit.path + "/first-day", for: .users, show: showFirstDay, send: setFirstDay),
-            PageRoute(BooksVisit.path + "/codes", for: .users, show: showCodes, send: setCodes),
+            PageRoute(
+                BooksVisit.path + "/close",
+                for: .users,
+                performing: [.post("/v1/organizations/{id}/closed-months")],
+                show: showClosing,
+                send: close
+            ),
+            PageRoute(
+                BooksVisit.path + "/first-day",
+                for: .users,
+                performing: [.put("/v1/organizations/{id}/books/first-day")],
+                show: showFirstDay,
+                send: setFirstDay
+            ),
+            PageRoute(
+                BooksVisit.path + "/codes",
+                for: .users,
+                performing: [.put("/v1/organizations/{id}/account-codes")],
+                show: showCodes,
+                send: setCodes
+            ),
         ]
     }
 

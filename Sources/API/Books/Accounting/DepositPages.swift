@@ -12,11 +12,24 @@ struct DepositPages: OrganizerPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(BooksVisit.path + "/deposits", for: .users, show: showAll, send: record),
-            PageRoute(BooksVisit.path + "/deposits/{deposit}", for: .users, show: showOne, send: cancel),
+            PageRoute(
+                BooksVisit.path + "/deposits",
+                for: .users,
+                performing: [.recordDeposit],
+                show: showAll,
+                send: record
+            ),
+            PageRoute(
+                BooksVisit.path + "/deposits/{deposit}",
+                for: .users,
+                performing: [.post("/v1/organizations/{id}/deposits/{deposit}/cancel")],
+                show: showOne,
+                send: cancel
+            ),
             PageRoute(
                 BooksVisit.path + "/deposits/{deposit}/correct",
                 for: .users,
+                performing: [.post("/v1/organizations/{id}/deposits/{deposit}/correct")],
                 show: showCorrection,
                 send: correct
             ),

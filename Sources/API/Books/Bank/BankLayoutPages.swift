@@ -16,7 +16,15 @@ struct BankLayoutPages: SimplePageGroup {
     private var imports: GiftImports { platform.giftImports }
 
     var routes: [PageRoute] {
-        [PageRoute(BankPages.path + "/statements/{import}", for: .users, show: show, send: send)]
+        [
+            PageRoute(
+                BankPages.path + "/statements/{import}",
+                for: .users,
+                performing: [.patch("/v1/imports/{import}"), .post("/v1/imports/{import}/confirm")],
+                show: show,
+                send: send
+            )
+        ]
     }
 
     private struct View {

@@ -17,7 +17,19 @@ struct BankPages: SimplePageGroup {
     let platform: Platform
     private var imports: GiftImports { platform.giftImports }
 
-    var routes: [PageRoute] { [PageRoute(Self.path, for: .users, show: show, send: send).acceptingImport] }
+    var routes: [PageRoute] {
+        [
+            PageRoute(
+                Self.path,
+                for: .users,
+                performing: [
+                    .uploadImport, .post("/v1/imports/{import}/confirm"), .put("/v1/imports/{import}/decisions/{line}"),
+                ],
+                show: show,
+                send: send
+            ).acceptingImport
+        ]
+    }
 
     /// The outcome of the upload that has led to the page.
     private struct Uploaded {

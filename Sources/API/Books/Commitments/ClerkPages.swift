@@ -18,7 +18,14 @@ struct ClerkPages: SimplePageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/events/{event}/paddles", for: .users, keeping: ["amount"], show: show, send: send).inEnglish,
+            PageRoute(
+                "/events/{event}/paddles",
+                for: .users,
+                keeping: ["amount"],
+                performing: [.enterCommitment, .undoCommitment],
+                show: show,
+                send: send
+            ).inEnglish,
             PageRoute("/events/{event}/paddles/name", for: .users, show: showName).inEnglish,
         ]
     }

@@ -21,12 +21,31 @@ struct CommitmentPages: PageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.path, for: .users, show: showAll, send: change),
+            PageRoute(
+                Self.path,
+                for: .users,
+                performing: [.post("/v1/events/{event}/commitment-links"), .put("/v1/events/{event}/raise-levels")],
+                show: showAll,
+                send: change
+            ),
             PageRoute(Self.path + ".csv", for: .users) { call in
                 let all = try await platform.commitments.export(of: call.id("event"), for: call.user())
                 return .other(try DonorExport(commitments: all).response(within: budget))
             },
-            PageRoute(Self.path + "/{promiser}", for: .users, keeping: ["q"], show: showOne, send: settle),
+            PageRoute(
+                Self.path + "/{promiser}",
+                for: .users,
+                keeping: ["q"],
+                performing: [
+                    .payCommitmentsOffline, .writeOffCommitment,
+                    .post("/v1/events/{event}/commitments/{commitment}/reopen"),
+                    .put("/v1/events/{event}/promisers/{promiser}/address"),
+                    .post("/v1/events/{event}/promisers/{promiser}/attached-gifts"),
+                    .delete("/v1/events/{event}/promisers/{promiser}/attached-gifts/{gift}"),
+                ],
+                show: showOne,
+                send: settle
+            ),
         ]
     }
 

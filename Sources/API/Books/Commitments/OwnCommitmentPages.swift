@@ -17,6 +17,7 @@ struct OwnCommitmentPages: SimplePageGroup {
                 for: .users,
                 guests: .object(kind),
                 keeping: ["card", "attempt"],
+                performing: [.payCommitments(of: kind), .put("/v1/\(kind.name)s/{\(kind.name)}/commitments/consent")],
                 show: { try await show(Place(kind, $0), $0) },
                 send: { try await send(Place(kind, $0), $0) }
             )

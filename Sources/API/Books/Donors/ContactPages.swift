@@ -12,8 +12,14 @@ struct ContactPages: SimplePageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.path + "/new", for: .users, show: showNew, send: create),
-            PageRoute(Self.path + "/{contact}", for: .users, show: show, send: change),
+            PageRoute(Self.path + "/new", for: .users, performing: [.createContact], show: showNew, send: create),
+            PageRoute(
+                Self.path + "/{contact}",
+                for: .users,
+                performing: [.patch("/v1/organizations/{id}/donors/{donor}")],
+                show: show,
+                send: change
+            ),
         ]
     }
 

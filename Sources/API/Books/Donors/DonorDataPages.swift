@@ -15,7 +15,13 @@ struct DonorDataPages: SimplePageGroup {
             PageRoute(Self.path + "/export.json", for: .users) { call in
                 .other(try await platform.exportDonor(call.id("donor"), of: call.id("organization"), for: call.user()))
             },
-            PageRoute(Self.path + "/erase", for: .users, show: showErasure, send: erase),
+            PageRoute(
+                Self.path + "/erase",
+                for: .users,
+                performing: [.delete("/v1/organizations/{id}/donors/{donor}")],
+                show: showErasure,
+                send: erase
+            ),
         ]
     }
 

@@ -14,8 +14,23 @@ struct DonorRecordPages: SimplePageGroup {
     var routes: [PageRoute] {
         [
             PageRoute(Self.path + "/duplicate-donors", for: .users, show: showDuplicates),
-            PageRoute(Self.path + "/donors/{donor}/merge", for: .users, show: showMerging, send: merge),
-            PageRoute(Self.path + "/gifts/{gift}/move", for: .users, show: showMoving, send: move),
+            PageRoute(
+                Self.path + "/donors/{donor}/merge",
+                for: .users,
+                performing: [
+                    .post("/v1/organizations/{id}/donors/{donor}/merge"),
+                    .post("/v1/organizations/{id}/donors/{donor}/separate"),
+                ],
+                show: showMerging,
+                send: merge
+            ),
+            PageRoute(
+                Self.path + "/gifts/{gift}/move",
+                for: .users,
+                performing: [.post("/v1/organizations/{id}/gifts/{gift}/move")],
+                show: showMoving,
+                send: move
+            ),
         ]
     }
 

@@ -25,9 +25,15 @@ struct OfflineGiftPages: PlatformPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.path + "/new", for: .users, show: showForm, send: record),
+            PageRoute(Self.path + "/new", for: .users, performing: [.recordOfflineGift], show: showForm, send: record),
             PageRoute(Self.path + "/{gift}", for: .users, show: show),
-            PageRoute(Self.path + "/{gift}/tax-terms", for: .users, show: showTerms, send: saveTerms),
+            PageRoute(
+                Self.path + "/{gift}/tax-terms",
+                for: .users,
+                performing: [.put("/v1/organizations/{id}/offline-gifts/{gift}/tax-terms")],
+                show: showTerms,
+                send: saveTerms
+            ),
             PageRoute(Self.path + "/{gift}/receipt.pdf", for: .users) { call in
                 guard let respond = receipt.respond else { throw Problem.notFound() }
                 return .other(try await respond(call.request, call.context, dependencies))

@@ -10,8 +10,24 @@ struct DeclarationPages: OrganizerPageGroup {
     var routes: [PageRoute] {
         [
             PageRoute(GiftAidVisit.path + "/declarations", for: .users) { try await showList($0, of: nil) },
-            PageRoute(GiftAidVisit.path + "/donors/{donor}", for: .users, show: showDonor, send: record),
-            PageRoute(GiftAidVisit.path + "/declarations/{declaration}", for: .users, show: showOne, send: amend),
+            PageRoute(
+                GiftAidVisit.path + "/donors/{donor}",
+                for: .users,
+                performing: [.recordDeclaration],
+                show: showDonor,
+                send: record
+            ),
+            PageRoute(
+                GiftAidVisit.path + "/declarations/{declaration}",
+                for: .users,
+                performing: [
+                    .put("/v1/organizations/{id}/gift-aid/declarations/{declaration}/details"),
+                    .post("/v1/organizations/{id}/gift-aid/declarations/{declaration}/cancel"),
+                    .post("/v1/organizations/{id}/gift-aid/declarations/{declaration}/void"),
+                ],
+                show: showOne,
+                send: amend
+            ),
         ]
     }
 

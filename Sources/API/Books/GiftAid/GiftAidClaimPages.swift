@@ -15,11 +15,24 @@ struct GiftAidClaimPages: OrganizerPageGroup {
                 GiftAidVisit.path + "/next-claim",
                 for: .users,
                 keeping: Self.fields,
+                performing: [.claimGiftAid],
                 show: showNext,
                 send: claim
             ),
-            PageRoute(GiftAidVisit.path + "/claims/{claim}", for: .users, show: showOne, send: withdraw),
-            PageRoute(GiftAidVisit.path + "/claims/{claim}/payment", for: .users, show: showPayment, send: setPaid),
+            PageRoute(
+                GiftAidVisit.path + "/claims/{claim}",
+                for: .users,
+                performing: [.post("/v1/organizations/{id}/gift-aid/claims/{claim}/withdraw")],
+                show: showOne,
+                send: withdraw
+            ),
+            PageRoute(
+                GiftAidVisit.path + "/claims/{claim}/payment",
+                for: .users,
+                performing: [.put("/v1/organizations/{id}/gift-aid/claims/{claim}/payment")],
+                show: showPayment,
+                send: setPaid
+            ),
         ]
     }
 

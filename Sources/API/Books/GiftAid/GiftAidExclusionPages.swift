@@ -7,7 +7,19 @@ struct GiftAidExclusionPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
     var routes: [PageRoute] {
-        [PageRoute(GiftAidVisit.path + "/exclusions", for: .users, keeping: ["gift"], show: show, send: change)]
+        [
+            PageRoute(
+                GiftAidVisit.path + "/exclusions",
+                for: .users,
+                keeping: ["gift"],
+                performing: [
+                    .put("/v1/organizations/{id}/gift-aid/exclusions/{gift}"),
+                    .delete("/v1/organizations/{id}/gift-aid/exclusions/{gift}"),
+                ],
+                show: show,
+                send: change
+            )
+        ]
     }
 
     private struct Row: Sendable {

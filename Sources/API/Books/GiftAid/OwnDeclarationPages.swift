@@ -10,7 +10,18 @@ struct OwnDeclarationPages: OrganizerPageGroup {
 
     private static let path = "/me/gift-aid"
 
-    var routes: [PageRoute] { [PageRoute(Self.path, for: .users, guests: .address, show: show, send: cancel)] }
+    var routes: [PageRoute] {
+        [
+            PageRoute(
+                Self.path,
+                for: .users,
+                guests: .address,
+                performing: [.post("/v1/users/me/gift-aid-declarations/{declaration}/cancel")],
+                show: show,
+                send: cancel
+            )
+        ]
+    }
 
     private struct View: Sendable {
         let rows: [DeclarationView]

@@ -15,8 +15,17 @@ struct GiftImportPages: SimplePageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.path, for: .users, show: showAll, send: upload).acceptingImport,
-            PageRoute(Self.path + "/{import}", for: .users, show: show, send: change),
+            PageRoute(Self.path, for: .users, performing: [.uploadImport], show: showAll, send: upload).acceptingImport,
+            PageRoute(
+                Self.path + "/{import}",
+                for: .users,
+                performing: [
+                    .patch("/v1/imports/{import}"), .delete("/v1/imports/{import}"),
+                    .post("/v1/imports/{import}/confirm"), .post("/v1/imports/{import}/undo"),
+                ],
+                show: show,
+                send: change
+            ),
         ]
     }
 

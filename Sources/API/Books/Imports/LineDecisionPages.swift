@@ -9,7 +9,15 @@ struct LineDecisionPages: SimplePageGroup {
     private var imports: GiftImports { platform.giftImports }
 
     var routes: [PageRoute] {
-        [PageRoute("/organizations/{organization}/imports/{import}/decisions", for: .users, show: show, send: change)]
+        [
+            PageRoute(
+                "/organizations/{organization}/imports/{import}/decisions",
+                for: .users,
+                performing: [.put("/v1/imports/{import}/decisions/{line}")],
+                show: show,
+                send: change
+            )
+        ]
     }
 
     private struct ListView {

@@ -15,6 +15,7 @@ struct OfflinePaymentPages: OrganizerPageGroup {
             PageRoute(
                 Self.path + "/" + form.rawValue,
                 for: .users,
+                performing: [form.endpoint],
                 show: { try await show(form, $0) },
                 send: { try await send(form, $0) }
             )

@@ -10,7 +10,18 @@ struct DocumentCorrectionPages: OrganizerPageGroup {
     private static let pageSize = 25
 
     var routes: [PageRoute] {
-        [PageRoute("/organizations/{organization}/document-corrections", for: .users, show: show, send: resolve)]
+        [
+            PageRoute(
+                "/organizations/{organization}/document-corrections",
+                for: .users,
+                performing: [
+                    .post("/v1/organizations/{id}/document-corrections/{number}/send"),
+                    .post("/v1/organizations/{id}/document-corrections/{number}/done"),
+                ],
+                show: show,
+                send: resolve
+            )
+        ]
     }
 
     private struct File: Sendable {

@@ -14,8 +14,14 @@ struct ReceiptPages: OrganizerPageGroup {
     var routes: [PageRoute] {
         [
             PageRoute(Self.path, for: .users, show: showAll),
-            PageRoute(Self.path + "/{number}", for: .users, show: showOne, send: resend),
-            PageRoute(Self.path + "/{number}/replace", for: .users, show: showReplacement, send: replace),
+            PageRoute(Self.path + "/{number}", for: .users, performing: [.resendReceipt], show: showOne, send: resend),
+            PageRoute(
+                Self.path + "/{number}/replace",
+                for: .users,
+                performing: [.replaceReceipt],
+                show: showReplacement,
+                send: replace
+            ),
             PageRoute("/organizations/{organization}/gifts/{gift}/receipt", for: .users, show: find),
             PageRoute("/organizations/{organization}/ticket-invoices", for: .users, show: showInvoices),
         ]

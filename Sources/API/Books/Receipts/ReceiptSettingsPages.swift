@@ -9,8 +9,17 @@ struct ReceiptSettingsPages: OrganizerPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/organizations/{organization}/receipt-settings", for: .users, show: show, send: save)
-                .acceptingUpload(bytesLimit: PictureConverter.bytesLimit)
+            PageRoute(
+                "/organizations/{organization}/receipt-settings",
+                for: .users,
+                performing: [
+                    .put("/v1/organizations/{id}/receipt-settings"), .put("/v1/organizations/{id}/receipt-signature"),
+                    .delete("/v1/organizations/{id}/receipt-signature"),
+                ],
+                show: show,
+                send: save
+            )
+            .acceptingUpload(bytesLimit: PictureConverter.bytesLimit)
         ]
     }
 

@@ -15,7 +15,13 @@ struct StatementPages: OrganizerPageGroup {
     var routes: [PageRoute] {
         [
             PageRoute("/me/statements", for: .users, guests: .address, show: showOwn),
-            PageRoute("/organizations/{organization}/statements", for: .users, show: showYearEnd, send: start),
+            PageRoute(
+                "/organizations/{organization}/statements",
+                for: .users,
+                performing: [.startYearEnd, .mailStatements],
+                show: showYearEnd,
+                send: start
+            ),
         ]
     }
 

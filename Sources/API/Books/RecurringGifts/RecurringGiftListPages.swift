@@ -16,7 +16,16 @@ struct RecurringGiftListPages: SimplePageGroup {
     var routes: [PageRoute] {
         [
             PageRoute(Self.path, for: .users, show: showAll),
-            PageRoute(Self.path + "/{transaction}", for: .users, show: showOne, send: change),
+            PageRoute(
+                Self.path + "/{transaction}",
+                for: .users,
+                performing: [
+                    .patch("/v1/organizations/{id}/recurring-gifts/{transaction}"),
+                    .delete("/v1/organizations/{id}/recurring-gifts/{transaction}"),
+                ],
+                show: showOne,
+                send: change
+            ),
         ]
     }
 

@@ -22,8 +22,13 @@ struct ConsoleAPIKeyPages: PlatformPageGroup {
     var routes: [PageRoute] {
         [NamespacePages.pattern + Self.section, Self.clusterPath].flatMap { path in
             [
-                PageRoute(path, for: .admins, show: show, send: create),
-                PageRoute(sendingTo: path + "/{key}/revoke", for: .admins, revoke),
+                PageRoute(path, for: .admins, performing: [.post("/v1/api-keys")], show: show, send: create),
+                PageRoute(
+                    sendingTo: path + "/{key}/revoke",
+                    for: .admins,
+                    performing: [.delete("/v1/api-keys/{id}")],
+                    revoke
+                ),
             ]
         } + CreatedKeyPages(platform: platform, keys: keys).routes
     }

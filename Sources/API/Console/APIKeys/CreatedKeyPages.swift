@@ -11,7 +11,15 @@ struct CreatedKeyPages: Sendable {
     let keys: NamespaceAPIKeys
 
     var routes: [PageRoute] {
-        [PageRoute("/console/moderation/users/{user}/api-keys", for: .admins, show: show, send: revoke)]
+        [
+            PageRoute(
+                "/console/moderation/users/{user}/api-keys",
+                for: .admins,
+                performing: [.delete("/v1/api-keys/{id}")],
+                show: show,
+                send: revoke
+            )
+        ]
     }
 
     private struct View: Sendable {

@@ -20,7 +20,16 @@ struct ModerationPages: PlatformPageGroup {
     var routes: [PageRoute] {
         [
             PageRoute("/console/moderation", for: .admins, keeping: ["q", "only"], show: showAll),
-            PageRoute("/console/moderation/events/{event}", for: .admins, show: showOne, send: change),
+            PageRoute(
+                "/console/moderation/events/{event}",
+                for: .admins,
+                performing: [
+                    .post("/v1/events/{event}/hide"), .post("/v1/events/{event}/show"), .closeEvent, .cancelEvent,
+                    .post("/v1/organizations/{id}/approve"), .post("/v1/organizations/{id}/unapprove"),
+                ],
+                show: showOne,
+                send: change
+            ),
         ] + OrganizationModerationPages(platform: platform).routes + (users?.routes ?? [])
     }
 

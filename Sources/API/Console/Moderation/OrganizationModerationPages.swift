@@ -14,7 +14,13 @@ struct OrganizationModerationPages: Sendable {
     var routes: [PageRoute] {
         [
             PageRoute(Self.path, for: .admins, keeping: ["q"], show: showAll),
-            PageRoute(Self.path + "/{organization}", for: .admins, show: showOne, send: change),
+            PageRoute(
+                Self.path + "/{organization}",
+                for: .admins,
+                performing: [.post("/v1/organizations/{id}/hide"), .post("/v1/organizations/{id}/show")],
+                show: showOne,
+                send: change
+            ),
         ]
     }
 

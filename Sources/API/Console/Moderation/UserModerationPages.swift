@@ -19,7 +19,16 @@ struct UserModerationPages: PlatformPageGroup {
     var routes: [PageRoute] {
         [
             PageRoute("/console/moderation/users", for: .admins, keeping: ["q"], show: showAll),
-            PageRoute("/console/moderation/users/{user}", for: .admins, show: showOne, send: change),
+            PageRoute(
+                "/console/moderation/users/{user}",
+                for: .admins,
+                performing: [
+                    .post("/v1/users/{id}/block"), .post("/v1/users/{id}/unblock"), .put("/v1/users/{id}/roles"),
+                    .delete("/v1/users/{id}/bounce"), .delete("/v1/users/{id}/second-factor"),
+                ],
+                show: showOne,
+                send: change
+            ),
         ]
     }
 

@@ -20,8 +20,20 @@ struct NamespaceContentPages: SimplePageGroup {
         return [
             PageRoute(path + "/keys", for: .admins, show: showKeys),
             PageRoute(path + "/leases", for: .admins, show: showLeases),
-            PageRoute(path + "/leases/{lease}", for: .admins, show: showLease, send: revoke),
-            PageRoute(path + "/locks", for: .admins, show: showLocks, send: release),
+            PageRoute(
+                path + "/leases/{lease}",
+                for: .admins,
+                performing: [.delete("/v1/namespaces/{namespace}/leases/{lease}")],
+                show: showLease,
+                send: revoke
+            ),
+            PageRoute(
+                path + "/locks",
+                for: .admins,
+                performing: [.delete("/v1/namespaces/{namespace}/locks/{lock}")],
+                show: showLocks,
+                send: release
+            ),
         ]
     }
 

@@ -15,9 +15,21 @@ struct NamespacePages: SimplePageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.path, for: .admins, show: list, send: create),
-            PageRoute(Self.pattern, for: .admins, show: show, send: change),
-            PageRoute(Self.pattern + "/deletion", for: .admins, show: showDeletion, send: delete),
+            PageRoute(Self.path, for: .admins, performing: [.post("/v1/namespaces")], show: list, send: create),
+            PageRoute(
+                Self.pattern,
+                for: .admins,
+                performing: [.patch("/v1/namespaces/{namespace}"), .post("/v1/namespaces/{namespace}/resumption")],
+                show: show,
+                send: change
+            ),
+            PageRoute(
+                Self.pattern + "/deletion",
+                for: .admins,
+                performing: [.delete("/v1/namespaces/{namespace}")],
+                show: showDeletion,
+                send: delete
+            ),
         ]
     }
 

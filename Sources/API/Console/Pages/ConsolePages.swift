@@ -28,9 +28,19 @@ struct ConsolePages: PageGroup {
         [
             PageRoute("/console/cluster", for: .admins, show: show),
             PageRoute("/console/live", for: .admins, show: live),
-            PageRoute("/console/nodes/{node}/drain", for: .admins, show: showDrain, send: drain),
-            PageRoute(sendingTo: "/console/verification", for: .admins, verify),
-        ] + jobRoutes
+            PageRoute(
+                "/console/nodes/{node}/drain",
+                for: .admins,
+                performing: [.post("/v1/cluster/nodes/{id}/drain"), .post("/v1/cluster/nodes/{id}/undrain")],
+                show: showDrain,
+                send: drain
+            ),
+        ] + verificationRoutes + jobRoutes
+    }
+
+    private var verificationRoutes: [PageRoute] {
+        guard platform != nil else { return [] }
+        return [PageRoute(sendingTo: "/console/verification", performing: [.post("/v1/verify")], verify)]
     }
 
     // MARK: Status
@@ -197,7 +207,10 @@ struct ConsolePages: PageGroup {
                 let view = DeadJobs(jobs: rows, more: call.next(page))
                 return .page("console-jobs", view, title: "Failed jobs")
             },
-            PageRoute(sendingTo: "/console/jobs/{job}", for: .admins) { call in
+            PageRoute(
+                sendingTo: "/console/jobs/{job}",
+                performing: [.delete("/v1/jobs/{job}"), .post("/v1/jobs/{job}/replay")]
+            ) { call in
                 guard let id = JobID(call.part("job")) else { throw Problem.notFound() }
                 do {
                     let isDropped = call.form.text("step") == "drop"

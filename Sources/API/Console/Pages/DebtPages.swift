@@ -20,7 +20,16 @@ struct DebtPages: PlatformPageGroup {
     var routes: [PageRoute] {
         [
             PageRoute("/console/debts", for: .admins, show: list),
-            PageRoute("/console/debts/{kind}/{id}/{currency}", for: .admins, show: show, send: settle),
+            PageRoute(
+                "/console/debts/{kind}/{id}/{currency}",
+                for: .admins,
+                performing: [
+                    .post("/v1/users/{id}/debt/repayment"), .post("/v1/users/{id}/debt/write-off"),
+                    .post("/v1/events/{event}/debt/repayment"), .post("/v1/events/{event}/debt/write-off"),
+                ],
+                show: show,
+                send: settle
+            ),
         ]
     }
 

@@ -20,7 +20,16 @@ struct PayoutQueuePages: PlatformPageGroup {
             PageRoute("/console/payouts", for: .admins) { try await list(.requested, $0) },
             PageRoute("/console/approved-payouts", for: .admins) { try await list(.approved, $0) },
             PageRoute("/console/all-payouts", for: .admins) { try await list(nil, $0) },
-            PageRoute("/console/payouts/{payout}", for: .admins, show: show, send: decide),
+            PageRoute(
+                "/console/payouts/{payout}",
+                for: .admins,
+                performing: [
+                    .post("/v1/payouts/{payout}/approve"), .post("/v1/payouts/{payout}/reject"),
+                    .post("/v1/payouts/{payout}/pay"), .post("/v1/payouts/{payout}/fail"),
+                ],
+                show: show,
+                send: decide
+            ),
         ]
     }
 

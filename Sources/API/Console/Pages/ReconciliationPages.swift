@@ -12,8 +12,23 @@ struct ReconciliationPages: SimplePageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/console/reconciliation", for: .admins, show: show, send: run),
-            PageRoute("/console/test-money", for: .admins, show: showTestMoney, send: review),
+            PageRoute(
+                "/console/reconciliation",
+                for: .admins,
+                performing: [
+                    .post("/v1/ledger/reconciliation"), .post("/v1/ledger/reconciliation/accept"),
+                    .post("/v1/ledger/reconciliation/assign"), .post("/v1/ledger/reconciliation/refund"),
+                ],
+                show: show,
+                send: run
+            ),
+            PageRoute(
+                "/console/test-money",
+                for: .admins,
+                performing: [.post("/v1/ledger/test-money/accept"), .post("/v1/ledger/test-money/write-off")],
+                show: showTestMoney,
+                send: review
+            ),
         ]
     }
 

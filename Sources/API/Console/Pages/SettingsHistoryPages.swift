@@ -17,7 +17,13 @@ struct SettingsHistoryPages: SimplePageGroup {
     var routes: [PageRoute] {
         [
             PageRoute(Self.path, for: .admins, show: list),
-            PageRoute(Self.path + "/{version}", for: .admins, show: preview, send: rollBack),
+            PageRoute(
+                Self.path + "/{version}",
+                for: .admins,
+                performing: [.rollBackConfiguration],
+                show: preview,
+                send: rollBack
+            ),
         ]
     }
 

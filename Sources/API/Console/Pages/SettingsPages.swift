@@ -25,7 +25,13 @@ struct SettingsPages: PlatformPageGroup {
     var routes: [PageRoute] {
         [
             PageRoute(Self.path, for: .admins, show: list),
-            PageRoute(Self.path + "/{name}", for: .admins, show: show, send: change),
+            PageRoute(
+                Self.path + "/{name}",
+                for: .admins,
+                performing: [.put("/v1/config/{name}"), .delete("/v1/config/{name}")],
+                show: show,
+                send: change
+            ),
         ]
     }
 

@@ -15,7 +15,16 @@ struct AssigningPages: DispatchPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.pattern, for: .users, show: show, send: send),
+            PageRoute(
+                Self.pattern,
+                for: .users,
+                performing: [
+                    .put("/v1/dispatch/requests/{request}/assignment"),
+                    .delete("/v1/dispatch/requests/{request}/assignment"),
+                ],
+                show: show,
+                send: send
+            ),
             PageRoute(Self.pattern + "/feed", for: .users, show: follow),
         ]
     }

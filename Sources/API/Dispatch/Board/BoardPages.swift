@@ -20,7 +20,13 @@ struct BoardPages: DispatchPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(DispatchDesk.List.board.pattern, for: .users, show: show, send: setPaused),
+            PageRoute(
+                DispatchDesk.List.board.pattern,
+                for: .users,
+                performing: [.patch("/v1/organizations/{id}/services/{service}")],
+                show: show,
+                send: setPaused
+            ),
             PageRoute(DispatchDesk.List.board.pattern + "/feed", for: .users, show: follow),
             PageRoute(DispatchDesk.List.orders.pattern, for: .users, show: show),
             PageRoute(DispatchDesk.List.requests.pattern, for: .users, show: show),

@@ -11,8 +11,20 @@ struct CallerPages: DispatchPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(DispatchDesk.List.requests.pattern + "/new", for: .users, show: show, send: create),
-            PageRoute(AssigningPages.pattern + "/erase", for: .users, show: showErasure, send: erase),
+            PageRoute(
+                DispatchDesk.List.requests.pattern + "/new",
+                for: .users,
+                performing: [.createDispatchRequest],
+                show: show,
+                send: create
+            ),
+            PageRoute(
+                AssigningPages.pattern + "/erase",
+                for: .users,
+                performing: [.delete("/v1/dispatch/requests/{request}/caller")],
+                show: showErasure,
+                send: erase
+            ),
         ]
     }
 

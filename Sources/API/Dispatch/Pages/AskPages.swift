@@ -30,6 +30,7 @@ struct AskPages: PlatformPageGroup {
                 Self.path + "/services/{service}",
                 for: .users,
                 keeping: ["place", "minutes", "skills", "promoCode", "eventId", "when", "startsAt"],
+                performing: [.createDispatchRequest],
                 show: showForm,
                 send: ask
             ),

@@ -15,7 +15,13 @@ struct AssociateMoneyPages: DispatchPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.path, for: .users, show: show, send: send),
+            PageRoute(
+                Self.path,
+                for: .users,
+                performing: [.requestEarnings, .repayAssociateDebt, .post("/v1/payouts/{payout}/cancel")],
+                show: show,
+                send: send
+            ),
             PageRoute(Self.path + "/feed", for: .users, show: follow),
         ]
     }

@@ -15,7 +15,19 @@ struct AssociatePages: DispatchPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.path, for: .users, show: show, send: send),
+            PageRoute(
+                Self.path,
+                for: .users,
+                performing: [
+                    .put("/v1/associates/me/shift"), .put("/v1/users/me/position"), .acceptOffer, .declineOffer,
+                    .post("/v1/associates/me/assignments/{request}/accept"),
+                    .delete("/v1/associates/me/assignments/{request}"),
+                    .delete("/v1/organizations/{id}/associates/{user}"),
+                    .delete("/v1/associates/me/refusals/{organization}"),
+                ],
+                show: show,
+                send: send
+            ),
             PageRoute(Self.path + "/feed", for: .users, show: follow),
             PageRoute(Self.offersFeed, for: .users, show: followOffers).readingAfresh,
         ]

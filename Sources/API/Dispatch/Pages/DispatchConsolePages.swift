@@ -15,8 +15,21 @@ struct DispatchConsolePages: DispatchPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.path, for: .admins, show: showCodes, send: createCode),
-            PageRoute(Self.postsPath, for: .admins, keeping: ["status"], show: showPosts, send: assign),
+            PageRoute(
+                Self.path,
+                for: .admins,
+                performing: [.createDispatchPromo, .endDispatchPromo],
+                show: showCodes,
+                send: createCode
+            ),
+            PageRoute(
+                Self.postsPath,
+                for: .admins,
+                keeping: ["status"],
+                performing: [.put("/v1/social/posts/{post}")],
+                show: showPosts,
+                send: assign
+            ),
         ]
     }
 

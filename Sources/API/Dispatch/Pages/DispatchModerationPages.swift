@@ -14,8 +14,21 @@ struct DispatchModerationPages: DispatchPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.servicesPath, for: .admins, show: showServices, send: setHidden),
-            PageRoute(Self.ordersPath, for: .admins, keeping: ["user"], show: showOrders, send: waive),
+            PageRoute(
+                Self.servicesPath,
+                for: .admins,
+                performing: [.post("/v1/services/{service}/hide"), .post("/v1/services/{service}/show")],
+                show: showServices,
+                send: setHidden
+            ),
+            PageRoute(
+                Self.ordersPath,
+                for: .admins,
+                keeping: ["user"],
+                performing: [.orderStep(.waive)],
+                show: showOrders,
+                send: waive
+            ),
         ]
     }
 

@@ -13,7 +13,13 @@ struct DispatchRequestPages: DispatchPageGroup {
         [
             PageRoute("/helpers/requests/{request}", for: .users, show: show),
             PageRoute("/helpers/requests/{request}/feed", for: .users, show: follow),
-            PageRoute("/helpers/requests/{request}/cancel", for: .users, show: showCancellation, send: cancel),
+            PageRoute(
+                "/helpers/requests/{request}/cancel",
+                for: .users,
+                performing: [.cancelDispatchRequest],
+                show: showCancellation,
+                send: cancel
+            ),
         ]
         .map { $0.sharedWithManagers(of: organization) }
     }

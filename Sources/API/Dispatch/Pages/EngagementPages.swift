@@ -21,8 +21,26 @@ struct EngagementPages: PlatformPageGroup {
         let path = DispatchDesk.List.helpers.pattern
         return [
             PageRoute(path, for: .users, show: showAll),
-            PageRoute(path + "/new", for: .users, show: showEditor, send: save),
-            PageRoute(path + "/{user}", for: .users, show: showEditor, send: save),
+            PageRoute(
+                path + "/new",
+                for: .users,
+                performing: [
+                    .put("/v1/organizations/{id}/associates/{user}"),
+                    .delete("/v1/organizations/{id}/associates/{user}"),
+                ],
+                show: showEditor,
+                send: save
+            ),
+            PageRoute(
+                path + "/{user}",
+                for: .users,
+                performing: [
+                    .put("/v1/organizations/{id}/associates/{user}"),
+                    .delete("/v1/organizations/{id}/associates/{user}"),
+                ],
+                show: showEditor,
+                send: save
+            ),
         ]
     }
 

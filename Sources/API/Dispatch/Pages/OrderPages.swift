@@ -1,6 +1,7 @@
 import APIGiving
 import APIPageFramework
 import APIPositions
+import APIRequestHandling
 import APISiteServices
 import DomainDispatch
 import KVStore
@@ -12,13 +13,21 @@ struct OrderPages: DispatchPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/orders/{order}", for: .users, show: show, send: send),
+            PageRoute(
+                "/orders/{order}",
+                for: .users,
+                performing: [.payOrder, .confirmCash, .refundOrder, .orderFeedback]
+                    + OrderStep.Kind.allCases.map(Endpoint.orderStep),
+                show: show,
+                send: send
+            ),
             PageRoute("/orders/{order}/feed", for: .users, show: follow),
             PageRoute("/orders/{order}/history", for: .users, show: showHistory),
             PageRoute(
                 "/orders/{order}/card",
                 for: .users,
                 keeping: ["card", "attempt", "tip"],
+                performing: [.payOrder],
                 show: showCard,
                 send: payFromCard
             ),

@@ -13,7 +13,7 @@ struct PositionPages: DispatchPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(sendingTo: "/me/position") { call in
+            PageRoute(sendingTo: "/me/position", performing: [.put("/v1/users/me/position")]) { call in
                 do { try Self.report(call, to: platform.positions) } catch let rejection as FormRejection {
                     return .other(Response(status: .init(code: rejection.status)))
                 }

@@ -15,8 +15,14 @@ struct ServicePages: DispatchPageGroup {
         return [
             PageRoute("/dispatch/{organization}", for: .users, show: showDesk),
             PageRoute(path, for: .users, show: showAll),
-            PageRoute(path + "/new", for: .users, show: showNew, send: create),
-            PageRoute(path + "/{service}", for: .users, show: showEditor, send: change),
+            PageRoute(path + "/new", for: .users, performing: [.createService], show: showNew, send: create),
+            PageRoute(
+                path + "/{service}",
+                for: .users,
+                performing: [.patch("/v1/organizations/{id}/services/{service}")],
+                show: showEditor,
+                send: change
+            ),
         ]
     }
 

@@ -14,7 +14,13 @@ struct GiftPages: OrganizerPageGroup {
     var routes: [PageRoute] {
         [
             PageRoute("/organize/{event}/gifts", for: .users, show: showAll),
-            PageRoute("/organize/{event}/gifts/{transaction}", for: .users, show: showOne, send: refund),
+            PageRoute(
+                "/organize/{event}/gifts/{transaction}",
+                for: .users,
+                performing: [.refundTransaction],
+                show: showOne,
+                send: refund
+            ),
         ]
     }
 

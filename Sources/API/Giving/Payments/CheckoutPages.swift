@@ -15,7 +15,15 @@ struct CheckoutPages: SimplePageGroup {
     let platform: Platform
     private var payments: Payments { platform.payments }
 
-    var routes: [PageRoute] { [PageRoute(sendingTo: "/payments/{payment}/cancel", guests: .object(.payment), cancel)] }
+    var routes: [PageRoute] {
+        [
+            PageRoute(
+                sendingTo: "/payments/{payment}/cancel",
+                performing: [.post("/v1/payments/{payment}/cancel")],
+                cancel
+            )
+        ]
+    }
 
     /// Gives up the payment and leads to its status page, which shows whether the card had already been charged.
     @Sendable private func cancel(_ call: PageCall) async throws -> PageReply {

@@ -13,8 +13,11 @@ package struct MoneyPages: OrganizerPageGroup {
 
     package var routes: [PageRoute] {
         [
-            PageRoute("/organize/{event}/money", for: .users, show: show, send: request),
-            PageRoute(sendingTo: "/organize/{event}/money/{payout}/cancel") { call in
+            PageRoute("/organize/{event}/money", for: .users, performing: [.requestPayout], show: show, send: request),
+            PageRoute(
+                sendingTo: "/organize/{event}/money/{payout}/cancel",
+                performing: [.post("/v1/payouts/{payout}/cancel")]
+            ) { call in
                 let event = try await lookup.event(call).record
                 let decision = Payouts.Decision(.cancel, by: try call.user(), isPrivileged: false)
                 do {

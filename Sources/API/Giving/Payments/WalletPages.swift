@@ -16,7 +16,14 @@ struct WalletPages: SimplePageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/me/wallet", for: .users, keeping: Self.names + ["card"], show: show, send: topUp),
+            PageRoute(
+                "/me/wallet",
+                for: .users,
+                keeping: Self.names + ["card"],
+                performing: [.topUpWallet],
+                show: show,
+                send: topUp
+            ),
             PageRoute("/me/wallet/top-ups/{topUp}", for: .users, show: showTopUp).readingAfresh,
             PageRoute("/me/wallet/top-ups/by/{attempt}", for: .users, show: find),
         ]

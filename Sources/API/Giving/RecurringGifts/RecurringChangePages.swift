@@ -16,6 +16,7 @@ struct RecurringChangePages: SimplePageGroup {
                 "/me/recurring/{gift}/change",
                 for: .users,
                 guests: .object(.recurringGift),
+                performing: [.patch("/v1/recurring-gifts/{gift}"), .changeCard],
                 show: show,
                 send: change
             ),

@@ -23,12 +23,27 @@ struct RecurringPages: SimplePageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.path, for: .users, guests: .filtered, show: showAll, send: change),
-            PageRoute(Self.path + "/{gift}", for: .users, guests: .object(.recurringGift), show: showOne, send: change),
+            PageRoute(
+                Self.path,
+                for: .users,
+                guests: .filtered,
+                performing: [.patch("/v1/recurring-gifts/{gift}"), .repairRecurringGift],
+                show: showAll,
+                send: change
+            ),
+            PageRoute(
+                Self.path + "/{gift}",
+                for: .users,
+                guests: .object(.recurringGift),
+                performing: [.patch("/v1/recurring-gifts/{gift}"), .repairRecurringGift],
+                show: showOne,
+                send: change
+            ),
             PageRoute(
                 Self.path + "/{gift}/end",
                 for: .users,
                 guests: .object(.recurringGift),
+                performing: [.delete("/v1/recurring-gifts/{gift}")],
                 show: showEnding,
                 send: end
             ),

@@ -9,8 +9,18 @@ struct AttendeePages: MeetingPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/meetings/{meeting}/attendees", for: .users, show: show, send: invite),
-            PageRoute(sendingTo: "/meetings/{meeting}/attendees/{attendee}/remove", remove),
+            PageRoute(
+                "/meetings/{meeting}/attendees",
+                for: .users,
+                performing: [.inviteAttendees],
+                show: show,
+                send: invite
+            ),
+            PageRoute(
+                sendingTo: "/meetings/{meeting}/attendees/{attendee}/remove",
+                performing: [.delete("/v1/meetings/{meeting}/attendees/{attendee}")],
+                remove
+            ),
         ]
     }
 

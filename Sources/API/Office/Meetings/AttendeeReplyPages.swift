@@ -1,4 +1,5 @@
 import APIPageFramework
+import APIRequestHandling
 import APISiteServices
 import DomainMeetings
 
@@ -10,7 +11,13 @@ struct AttendeeReplyPages: MeetingPageGroup {
     var routes: [PageRoute] {
         [
             PageRoute("/meetings/{meeting}/messages", for: .users, show: showMessages),
-            PageRoute("/meetings/{meeting}/attendees/{attendee}/answer", for: .users, show: showEntry, send: enter),
+            PageRoute(
+                "/meetings/{meeting}/attendees/{attendee}/answer",
+                for: .users,
+                performing: [.put("/v1/meetings/{meeting}/attendees/{attendee}/rsvp")],
+                show: showEntry,
+                send: enter
+            ),
         ]
     }
 

@@ -22,7 +22,13 @@ struct CalendarPages: PlatformPageGroup {
         [
             PageRoute("/meetings/{meeting}/calendar.ics", for: .users, show: download),
             PageRoute("/rsvps/{token}/calendar.ics", show: download),
-            PageRoute(Self.path, for: .users, show: showFeed, send: changeFeed),
+            PageRoute(
+                Self.path,
+                for: .users,
+                performing: [.renewCalendarFeed, .delete("/v1/users/me/calendar")],
+                show: showFeed,
+                send: changeFeed
+            ),
         ]
     }
 

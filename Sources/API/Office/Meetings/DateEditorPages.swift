@@ -10,8 +10,14 @@ struct DateEditorPages: MeetingPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/meetings/{meeting}/dates/{occurrence}/edit", for: .users, show: show, send: change)
-                .acceptingFiles(platform.attachments)
+            PageRoute(
+                "/meetings/{meeting}/dates/{occurrence}/edit",
+                for: .users,
+                performing: [.patch("/v1/meetings/{meeting}/occurrences/{occurrence}")],
+                show: show,
+                send: change
+            )
+            .acceptingFiles(platform.attachments)
         ]
     }
 

@@ -8,7 +8,10 @@ struct FeedbackPages: MeetingPageGroup {
     let platform: Platform
 
     var routes: [PageRoute] {
-        shared("/rate", show: showForm, send: give) + [
+        let rating: ([Endpoint], [Endpoint]) = (
+            [.put("/v1/meetings/{meeting}/feedback")], [.put("/v1/rsvps/{token}/feedback")]
+        )
+        return shared("/rate", performing: rating, show: showForm, send: give) + [
             PageRoute("/meetings/{meeting}/feedback", for: .users, show: showAll)
         ]
     }

@@ -10,12 +10,29 @@ struct MeetingEditorPages: MeetingPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/meetings/new", for: .users, keeping: ["owner"], show: showNew, send: create)
-                .acceptingFiles(platform.attachments),
-            PageRoute("/meetings/{meeting}/edit", for: .users, show: showDetails, send: changeDetails),
+            PageRoute(
+                "/meetings/new",
+                for: .users,
+                keeping: ["owner"],
+                performing: [.createMeeting],
+                show: showNew,
+                send: create
+            )
+            .acceptingFiles(platform.attachments),
+            PageRoute(
+                "/meetings/{meeting}/edit",
+                for: .users,
+                performing: [.patch("/v1/meetings/{meeting}")],
+                show: showDetails,
+                send: changeDetails
+            ),
             PageRoute(
                 "/meetings/{meeting}/dates/{occurrence}/following",
                 for: .users,
+                performing: [
+                    .patch("/v1/meetings/{meeting}/occurrences/{occurrence}/following"),
+                    .delete("/v1/meetings/{meeting}/occurrences/{occurrence}/following"),
+                ],
                 show: showFollowing,
                 send: changeFollowing
             ),
@@ -216,7 +233,7 @@ struct MeetingEditorPages: MeetingPageGroup {
     }
 
     private func step(_ step: Meeting.Step, _ name: String, _ endpoint: Endpoint) -> PageRoute {
-        PageRoute("/meetings/{meeting}/" + name, for: .users) { call in
+        PageRoute("/meetings/{meeting}/" + name, for: .users, performing: [endpoint]) { call in
             let series = try await organizersVisit(call)
             let view = Confirmation(
                 name: series.name,

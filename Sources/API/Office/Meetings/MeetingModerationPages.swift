@@ -12,7 +12,13 @@ struct MeetingModerationPages: MeetingPageGroup {
     var routes: [PageRoute] {
         [
             PageRoute("/console/meetings", for: .admins, show: show),
-            PageRoute(sendingTo: "/console/meetings/{meeting}", for: .admins, moderate),
+            PageRoute(
+                sendingTo: "/console/meetings/{meeting}",
+                performing: [
+                    .post("/v1/meetings/{meeting}/hide"), .post("/v1/meetings/{meeting}/show"), .cancelMeeting,
+                ],
+                moderate
+            ),
         ]
     }
 

@@ -10,8 +10,14 @@ struct MeetingNotesPages: MeetingPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/meetings/{meeting}/notes", for: .users, show: show, send: change)
-                .acceptingFiles(platform.attachments)
+            PageRoute(
+                "/meetings/{meeting}/notes",
+                for: .users,
+                performing: [.patch("/v1/meetings/{meeting}")],
+                show: show,
+                send: change
+            )
+            .acceptingFiles(platform.attachments)
         ]
     }
 

@@ -11,7 +11,9 @@ struct MeetingPages: MeetingPageGroup {
     let platform: Platform
 
     var routes: [PageRoute] {
-        shared("", show: showNext, send: answer) + shared("/dates/{occurrence}", show: showDate, send: answer)
+        let answering: ([Endpoint], [Endpoint]) = ([.put("/v1/meetings/{meeting}/rsvp")], [.put("/v1/rsvps/{token}")])
+        return shared("", performing: answering, show: showNext, send: answer)
+            + shared("/dates/{occurrence}", performing: answering, show: showDate, send: answer)
     }
 
     private struct View: Sendable {

@@ -13,10 +13,15 @@ extension MeetingPageGroup {
     var meetings: Meetings { platform.meetings }
 
     /// Returns a page twice: below a meeting for signed-in users, and below an invitation's link for its holder.
-    func shared(_ suffix: String, show: @escaping PageRoute.Handler, send: PageRoute.Handler? = nil) -> [PageRoute] {
+    func shared(
+        _ suffix: String,
+        performing routes: (forUsers: [Endpoint], forLinks: [Endpoint]) = ([], []),
+        show: @escaping PageRoute.Handler,
+        send: PageRoute.Handler? = nil
+    ) -> [PageRoute] {
         [
-            PageRoute("/meetings/{meeting}" + suffix, for: .users, show: show, send: send),
-            PageRoute("/rsvps/{token}" + suffix, show: show, send: send),
+            PageRoute("/meetings/{meeting}" + suffix, for: .users, performing: routes.forUsers, show: show, send: send),
+            PageRoute("/rsvps/{token}" + suffix, performing: routes.forLinks, show: show, send: send),
         ]
     }
 

@@ -32,8 +32,23 @@ struct QueryEditorPages: PageGroup {
     var routes: [PageRoute] {
         [
             PageRoute("/reports/of/{organization}/queries", for: .users, show: showAll),
-            PageRoute("/reports/of/{organization}/queries/new", for: .users, show: showEditor, send: submit),
-            PageRoute("/report-definitions/{definition}", for: .users, show: showEditor, send: submit),
+            PageRoute(
+                "/reports/of/{organization}/queries/new",
+                for: .users,
+                performing: [.runQuery, .requestReport, .createReportDefinition],
+                show: showEditor,
+                send: submit
+            ),
+            PageRoute(
+                "/report-definitions/{definition}",
+                for: .users,
+                performing: [
+                    .runQuery, .requestReport, .createReportDefinition, .patch("/v1/report-definitions/{definition}"),
+                    .delete("/v1/report-definitions/{definition}"),
+                ],
+                show: showEditor,
+                send: submit
+            ),
         ]
     }
 

@@ -23,8 +23,20 @@ struct ReportPages: PageGroup {
     var routes: [PageRoute] {
         [
             PageRoute("/reports", for: .users) { .redirect(ReportList.reports.path(.personal(try $0.user()))) },
-            PageRoute("/reports/of/{organization}", for: .users, show: showAll, send: request),
-            PageRoute("/reports/{report}", for: .users, show: showOne, send: delete),
+            PageRoute(
+                "/reports/of/{organization}",
+                for: .users,
+                performing: [.requestReport],
+                show: showAll,
+                send: request
+            ),
+            PageRoute(
+                "/reports/{report}",
+                for: .users,
+                performing: [.delete("/v1/reports/{report}")],
+                show: showOne,
+                send: delete
+            ),
             PageRoute("/reports/{report}/file", for: .users, show: download),
         ]
     }

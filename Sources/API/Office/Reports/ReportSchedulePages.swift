@@ -23,9 +23,27 @@ struct ReportSchedulePages: PageGroup {
     var routes: [PageRoute] {
         [
             PageRoute("/reports/of/{organization}/schedules", for: .users, show: showAll),
-            PageRoute("/reports/of/{organization}/schedules/new", for: .users, show: showNew, send: create),
-            PageRoute("/report-schedules/{schedule}", for: .users, show: showOne, send: act),
-            PageRoute("/report-schedules/{schedule}/edit", for: .users, show: showEditor, send: change),
+            PageRoute(
+                "/reports/of/{organization}/schedules/new",
+                for: .users,
+                performing: [.createReportSchedule],
+                show: showNew,
+                send: create
+            ),
+            PageRoute(
+                "/report-schedules/{schedule}",
+                for: .users,
+                performing: [.patch("/v1/report-schedules/{schedule}"), .delete("/v1/report-schedules/{schedule}")],
+                show: showOne,
+                send: act
+            ),
+            PageRoute(
+                "/report-schedules/{schedule}/edit",
+                for: .users,
+                performing: [.patch("/v1/report-schedules/{schedule}")],
+                show: showEditor,
+                send: change
+            ),
         ]
     }
 

@@ -19,8 +19,20 @@ struct SupportAdminPages: PlatformPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.path, for: .admins, show: showAll, send: changeRole),
-            PageRoute(Self.path + "/team", for: .admins, show: showTeam, send: changeTeam),
+            PageRoute(
+                Self.path,
+                for: .admins,
+                performing: [.put("/v1/users/{id}/roles")],
+                show: showAll,
+                send: changeRole
+            ),
+            PageRoute(
+                Self.path + "/team",
+                for: .admins,
+                performing: [.put("/v1/support/teams/{name}"), .delete("/v1/support/teams/{name}")],
+                show: showTeam,
+                send: changeTeam
+            ),
         ]
     }
 

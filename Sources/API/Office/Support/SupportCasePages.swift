@@ -18,7 +18,18 @@ struct SupportCasePages: SimplePageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/support/cases/{case}", for: .users, show: show, send: send).acceptingFiles(
+            PageRoute(
+                "/support/cases/{case}",
+                for: .users,
+                performing: [
+                    .patch("/v1/support/cases/{case}"), .delete("/v1/support/cases/{case}"), .postCaseMessage,
+                    .mergeCase, .rateCase, .put("/v1/support/cases/{case}/requester"),
+                    .post("/v1/support/cases/{case}/claim"), .post("/v1/support/cases/{case}/wait"),
+                    .post("/v1/support/cases/{case}/close"), .post("/v1/support/cases/{case}/reopen"),
+                ],
+                show: show,
+                send: send
+            ).acceptingFiles(
                 platform.attachments
             ),
             PageRoute("/support/cases/{case}/live", for: .users, show: live),

@@ -1,4 +1,5 @@
 import APIPageFramework
+import APIRequestHandling
 import APISiteServices
 import DomainSupport
 import KVStore
@@ -14,8 +15,14 @@ struct SupportIntakePages: SimplePageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/support/call", for: .users, show: showCall, send: logCall),
-            PageRoute(Self.heldPath, for: .users, show: showHeld, send: decide),
+            PageRoute("/support/call", for: .users, performing: [.logCall], show: showCall, send: logCall),
+            PageRoute(
+                Self.heldPath,
+                for: .users,
+                performing: [.post("/v1/support/held/{mail}/release"), .delete("/v1/support/held/{mail}")],
+                show: showHeld,
+                send: decide
+            ),
         ]
     }
 

@@ -13,9 +13,25 @@ struct SupportListPages: SimplePageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/support", sending: .users, keeping: Self.listFields, show: showList, send: changeSelected),
-            PageRoute("/support/new", for: .users, keeping: ["organizationId"], show: showForm, send: raise)
-                .acceptingFiles(platform.attachments),
+            PageRoute(
+                "/support",
+                keeping: Self.listFields,
+                performing: [
+                    .patch("/v1/support/cases/{case}"), .post("/v1/support/cases/{case}/claim"),
+                    .post("/v1/support/cases/{case}/close"),
+                ],
+                show: showList,
+                send: changeSelected
+            ),
+            PageRoute(
+                "/support/new",
+                for: .users,
+                keeping: ["organizationId"],
+                performing: [.raiseCase],
+                show: showForm,
+                send: raise
+            )
+            .acceptingFiles(platform.attachments),
         ]
     }
 

@@ -20,7 +20,7 @@ struct SupportVisitorPages: PlatformPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.path, show: show, send: ask),
+            PageRoute(Self.path, performing: [.post("/v1/support/questions")], show: show, send: ask),
             // Whoever has the link can open the file, until the case is erased or gets another requester.
             PageRoute("/support/files/{token}") { call in
                 let download = try await platform.registry[SupportFileLinks.self].open(call.part("token"))

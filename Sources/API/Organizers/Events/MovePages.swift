@@ -8,7 +8,17 @@ import KVStore
 struct MovePages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
-    var routes: [PageRoute] { [PageRoute("/organize/{event}/move", for: .users, show: show, send: move)] }
+    var routes: [PageRoute] {
+        [
+            PageRoute(
+                "/organize/{event}/move",
+                for: .users,
+                performing: [.put("/v1/events/{event}/organization")],
+                show: show,
+                send: move
+            )
+        ]
+    }
 
     private struct View: Sendable {
         let owner: String?

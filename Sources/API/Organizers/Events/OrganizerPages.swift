@@ -25,9 +25,21 @@ struct OrganizerPages: PageGroup {
     var routes: [PageRoute] {
         [
             PageRoute("/organize", for: .users, show: showAll),
-            PageRoute("/organize/new", for: .users, show: showNew, send: make),
-            PageRoute("/organize/{event}/edit", for: .users, show: showEditor, send: change),
-            PageRoute("/organize/{event}/end", for: .users, show: showEnd, send: end),
+            PageRoute("/organize/new", for: .users, performing: [.createEvent], show: showNew, send: make),
+            PageRoute(
+                "/organize/{event}/edit",
+                for: .users,
+                performing: [.patch("/v1/events/{event}")],
+                show: showEditor,
+                send: change
+            ),
+            PageRoute(
+                "/organize/{event}/end",
+                for: .users,
+                performing: [.closeEvent, .cancelEvent],
+                show: showEnd,
+                send: end
+            ),
         ]
     }
 

@@ -13,9 +13,18 @@ struct StoryPages: OrganizerPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/organize/{event}/story", for: .users, show: showEditor, send: change)
-                .acceptingUpload(bytesLimit: PictureConverter.bytesLimit),
-            PageRoute(sendingTo: "/organize/{event}/publish", publish),
+            PageRoute(
+                "/organize/{event}/story",
+                for: .users,
+                performing: [
+                    .patch("/v1/events/{event}"), .put("/v1/events/{event}/picture"),
+                    .delete("/v1/events/{event}/picture"),
+                ],
+                show: showEditor,
+                send: change
+            )
+            .acceptingUpload(bytesLimit: PictureConverter.bytesLimit),
+            PageRoute(sendingTo: "/organize/{event}/publish", performing: [.publishEvent], publish),
             PageRoute("/organize/{event}/share", for: .users, show: showSharing),
         ]
     }

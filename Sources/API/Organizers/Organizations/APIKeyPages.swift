@@ -15,8 +15,10 @@ struct APIKeyPages: OrganizerPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.path, for: .users, show: show, send: create),
-            PageRoute(sendingTo: Self.path + "/{key}/revoke") { try await revoke($0) },
+            PageRoute(Self.path, for: .users, performing: [.post("/v1/api-keys")], show: show, send: create),
+            PageRoute(sendingTo: Self.path + "/{key}/revoke", performing: [.delete("/v1/api-keys/{id}")]) {
+                try await revoke($0)
+            },
         ]
     }
 

@@ -15,7 +15,10 @@ struct InvitationPages: PlatformPageGroup {
     }
 
     var routes: [PageRoute] {
-        [PageRoute("/invitation", sending: .users, keeping: ["code"], show: show, send: accept).inEnglish]
+        [
+            PageRoute("/invitation", keeping: ["code"], performing: [.acceptInvitation], show: show, send: accept)
+                .inEnglish
+        ]
     }
 
     private struct View: Sendable {

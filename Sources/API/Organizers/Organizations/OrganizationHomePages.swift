@@ -10,7 +10,13 @@ struct OrganizationHomePages: OrganizerPageGroup {
     var routes: [PageRoute] {
         [
             PageRoute("/organizations/{organization}", for: .users, show: show),
-            PageRoute("/organizations/{organization}/notifications", for: .users, show: showAlerts, send: chooseAlerts),
+            PageRoute(
+                "/organizations/{organization}/notifications",
+                for: .users,
+                performing: [.put("/v1/organizations/{id}/notification-settings")],
+                show: showAlerts,
+                send: chooseAlerts
+            ),
         ]
     }
 

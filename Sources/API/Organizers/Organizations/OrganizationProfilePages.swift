@@ -12,10 +12,29 @@ struct OrganizationProfilePages: OrganizerPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/organizations/new", for: .users, show: showNew, send: create)
-                .acceptingUpload(bytesLimit: PictureConverter.bytesLimit),
-            PageRoute("/organizations/{organization}/profile", for: .users, show: show, send: save)
-                .acceptingUpload(bytesLimit: PictureConverter.bytesLimit),
+            PageRoute(
+                "/organizations/new",
+                for: .users,
+                performing: [
+                    .createOrganization, .put("/v1/organizations/{id}/profile"), .put("/v1/organizations/{id}/logo"),
+                    .put("/v1/organizations/{id}/bank-account"),
+                ],
+                show: showNew,
+                send: create
+            )
+            .acceptingUpload(bytesLimit: PictureConverter.bytesLimit),
+            PageRoute(
+                "/organizations/{organization}/profile",
+                for: .users,
+                performing: [
+                    .patch("/v1/organizations/{id}"), .put("/v1/organizations/{id}/profile"),
+                    .put("/v1/organizations/{id}/logo"), .delete("/v1/organizations/{id}/logo"),
+                    .put("/v1/organizations/{id}/bank-account"),
+                ],
+                show: show,
+                send: save
+            )
+            .acceptingUpload(bytesLimit: PictureConverter.bytesLimit),
         ]
     }
 

@@ -17,9 +17,26 @@ struct TeamPages: PlatformPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/organizations/{organization}/team", for: .users, show: show, send: invite),
-            PageRoute("/organizations/{organization}/team/{user}", for: .users, show: showMember, send: change),
-            PageRoute(sendingTo: "/organizations/{organization}/second-factor") { call in
+            PageRoute(
+                "/organizations/{organization}/team",
+                for: .users,
+                performing: [.invite],
+                show: show,
+                send: invite
+            ),
+            PageRoute(
+                "/organizations/{organization}/team/{user}",
+                for: .users,
+                performing: [
+                    .put("/v1/organizations/{id}/members/{user}"), .delete("/v1/organizations/{id}/members/{user}"),
+                ],
+                show: showMember,
+                send: change
+            ),
+            PageRoute(
+                sendingTo: "/organizations/{organization}/second-factor",
+                performing: [.put("/v1/organizations/{id}/second-factor")]
+            ) { call in
                 let visit = try await OrganizationVisit(call, as: .owner, platform)
                 let isRequired = call.form.text("required") == "yes"
                 try await call.repeating {
@@ -27,7 +44,10 @@ struct TeamPages: PlatformPageGroup {
                 }
                 return .redirect(visit.home + "/team")
             },
-            PageRoute(sendingTo: "/organizations/{organization}/invitations/{invitation}/withdraw") { call in
+            PageRoute(
+                sendingTo: "/organizations/{organization}/invitations/{invitation}/withdraw",
+                performing: [.delete("/v1/organizations/{id}/invitations/{invitation}")]
+            ) { call in
                 let visit = try await OrganizationVisit(call, as: .owner, platform)
                 let id: TeamInvitationID = try call.id("invitation")
                 try await call.repeating { try await platform.teams.withdraw(id, of: visit.id, visit.actor) }

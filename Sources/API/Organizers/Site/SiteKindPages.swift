@@ -1,4 +1,5 @@
 import APIPageFramework
+import APIRequestHandling
 import APISiteServices
 import KVStore
 
@@ -17,8 +18,14 @@ struct SiteKindPages: PlatformPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.path, for: .admins, show: show, send: change),
-            PageRoute(sendingTo: Self.path + "/first-run", for: .admins) { call in
+            PageRoute(
+                Self.path,
+                for: .admins,
+                performing: [.put("/v1/config/{name}"), .delete("/v1/config/{name}")],
+                show: show,
+                send: change
+            ),
+            PageRoute(sendingTo: Self.path + "/first-run", performing: [.post("/v1/site/setup-link")]) { call in
                 .redirect(try await firstRun.makeLink(call.actor()).path)
             },
         ]

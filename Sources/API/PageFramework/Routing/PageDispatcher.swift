@@ -350,6 +350,7 @@ package struct PageDispatcher: Sendable {
             if !call.request.isRead, !fields.isEmpty { returnPath += "?" + fields }
             return .redirect("/sign-in?next=" + URLText.encoded(returnPath))
         }
+        if case .sessions = access { _ = try call.session() }
         if case .admins = access, caller.role != .admin { throw .forbidden }
         return nil
     }

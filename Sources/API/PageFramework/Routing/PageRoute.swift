@@ -13,7 +13,7 @@ import Synchronization
 ///
 ///         var routes: [PageRoute] {
 ///             [
-///                 PageRoute("/pledges/{pledge}", for: .users, show: show) { call in
+///                 PageRoute("/pledges/{pledge}", for: .users, performing: [.changePledge], show: show) { call in
 ///                     let change = try call.read(PledgeChange.read)
 ///                     try await pledges.change(call.id("pledge"), change, by: call.user())
 ///                     return .redirect("/me")
@@ -35,6 +35,8 @@ import Synchronization
 ///
 /// - **Forms** are written `<form method="post">{{>secrets}}…`. They need no script and post to their page's URL. Reply
 ///   with `.redirect` after a change, so that a reload does not repeat it.
+/// - **Access.** `for:` and `guests:` say who may open the page. A form lists the API's routes whose operations it
+///   performs in `performing:`, and inherits their access rules. See ``inheritingAccess(from:)``.
 /// - **Idempotency.** Every request that moves money or stock must use ``PageCall/key(for:_:)`` or
 ///   ``PageCall/key(for:choosing:)``, which derive a key from the form's attempt id. A double click, a reload and the
 ///   back button all resend the same id.
@@ -52,11 +54,13 @@ package struct PageRoute: Sendable {
     /// Returns the organization of the record in a page's path, or nil if there is no such record.
     package typealias OrganizationLookup = @Sendable (PageCall) async throws -> OrganizationID?
 
-    /// The access level of a page.
-    package enum Access: Sendable {
+    /// The access level of a page or a form, from the widest to the strictest.
+    package enum Access: Comparable, Sendable {
         case everybody
         /// Signed-in visitors, and guests with the pass that ``PageRoute/guestAccess`` names.
         case users
+        /// Signed-in visitors, except operator accounts.
+        case sessions
         case admins
     }
 
@@ -64,9 +68,11 @@ package struct PageRoute: Sendable {
     package let path: String
     let access: Access
     /// The pass with which a guest counts as a user. If nil, a guest is an anonymous visitor.
-    let guestAccess: GuestAccess?
+    var guestAccess: GuestAccess?
     /// The access level for submitting the form.
-    let sending: Access
+    var sending: Access
+    /// The API's routes whose operations the form performs.
+    let performed: [Endpoint]
     /// The fields that are preserved across sign-in.
     let kept: [String]
     /// See ``drafting(_:)``.
@@ -127,9 +133,10 @@ package struct PageRoute: Sendable {
     /// Creates a page route.
     ///
     /// - Parameters:
-    ///   - sending: The access level for submitting the form; nil means the same as `access`.
+    ///   - sending: The access level of a form that performs no route's operation; nil means the same as `access`.
     ///   - kept: The fields to preserve across sign-in. They travel in the URL, so never list a secret. A URL that
     ///     contains them prefills the form.
+    ///   - performed: The API's routes whose operations the form performs.
     ///   - show: Renders the page.
     ///   - send: Handles the form; nil if the page has none.
     package init(
@@ -138,6 +145,7 @@ package struct PageRoute: Sendable {
         guests: GuestAccess? = nil,
         sending: Access? = nil,
         keeping kept: [String] = [],
+        performing performed: [Endpoint] = [],
         show: @escaping Handler,
         send: Handler? = nil
     ) {
@@ -145,6 +153,7 @@ package struct PageRoute: Sendable {
         self.access = access
         guestAccess = guests
         self.sending = sending ?? access
+        self.performed = performed
         self.kept = kept
         self.show = show
         self.send = send
@@ -155,17 +164,23 @@ package struct PageRoute: Sendable {
 
     /// Creates a POST-only route for a form or button on another page.
     ///
-    /// - Parameter send: Handles the form. Its errors are rendered as error pages.
+    /// - Parameters:
+    ///   - access: The access level, unless one of the `performed` routes has a stricter one.
+    ///   - guests: The guests' pass, for a form that performs no route's operation.
+    ///   - performed: The API's routes whose operations the form performs.
+    ///   - send: Handles the form. Its errors are rendered as error pages.
     package init(
         sendingTo path: String,
         for access: Access = .users,
         guests: GuestAccess? = nil,
+        performing performed: [Endpoint] = [],
         _ send: @escaping Handler
     ) {
         self.path = path
         self.access = access
         guestAccess = guests
         sending = access
+        self.performed = performed
         kept = []
         show = nil
         self.send = send
@@ -209,6 +224,8 @@ package final class PageServices: Sendable {
     package let api: APIServices
     /// The API's route groups, for their set-up checks.
     package let groups: [any RouteGroup]
+    /// The declarations of the API's routes, from which forms inherit their access rules.
+    package let declarations: [Endpoint: Operation]
     package let sessions: PageSessions
     package let inspector: any ClusterInspector
     package let operations: any ClusterOperator
@@ -218,6 +235,7 @@ package final class PageServices: Sendable {
     package init(
         api: APIServices,
         groups: [any RouteGroup],
+        declarations: [Endpoint: Operation],
         sessions: PageSessions,
         inspector: any ClusterInspector,
         operations: any ClusterOperator,
@@ -225,6 +243,7 @@ package final class PageServices: Sendable {
     ) {
         self.api = api
         self.groups = groups
+        self.declarations = declarations
         self.sessions = sessions
         self.inspector = inspector
         self.operations = operations

@@ -3,8 +3,8 @@ package import HTTPTypes
 
 /// The method and path of an API operation.
 ///
-/// If a page performs the same operation as a route, declare the endpoint once as a static member and use it on both
-/// sides. The form's idempotency keys then have the same scope as the route's.
+/// A form names the endpoints of the routes whose operations it performs, and inherits their access rules. If the form
+/// also derives an idempotency key from an endpoint, declare that endpoint as a static member for both to use.
 package struct Endpoint: Hashable, Sendable {
     package let method: HTTPRequest.Method
     /// Parameters are in braces: `/v1/events/{event}`.

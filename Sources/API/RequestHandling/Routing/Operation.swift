@@ -75,6 +75,8 @@ package struct Operation: Sendable {
         self.responses = responses
     }
 
+    package var endpoint: Endpoint { Endpoint(method: method, path: path) }
+
     /// The names of the path parameters, in order.
     package var pathNames: [String] {
         path.split(separator: "/").filter { $0.hasPrefix("{") && $0.hasSuffix("}") }.map {

@@ -138,7 +138,7 @@ import Testing
                     let hasPage = try await request(.get, uri, nil).status != 405
                     expectEqual(answer.status, method == .post ? 404 : hasPage ? 200 : 405, "\(method) \(uri)")
                 case .visit: break
-                case nil, .object, .address:
+                case nil, .object, .address, .outcome:
                     try await expectEqual(request(method, uri, nil).status, answer.status, "\(method) \(uri)")
                 }
             }

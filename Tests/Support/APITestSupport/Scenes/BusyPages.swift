@@ -27,6 +27,7 @@ struct BusyPages<State: SharedState>: Sendable {
         let services = PageServices(
             api: usual.api,
             groups: [],
+            declarations: usual.declarations,
             sessions: usual.sessions,
             inspector: usual.inspector,
             operations: usual.operations,

@@ -18,8 +18,12 @@ struct OrganizerMessagePages: SimplePageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute(Self.path, for: .users, show: show, send: send),
-            PageRoute(sendingTo: Self.path + "/{message}/stop", stop),
+            PageRoute(Self.path, for: .users, performing: [.sendOrganizerMessage], show: show, send: send),
+            PageRoute(
+                sendingTo: Self.path + "/{message}/stop",
+                performing: [.delete("/v1/organizations/{id}/messages/{message}")],
+                stop
+            ),
         ]
     }
 

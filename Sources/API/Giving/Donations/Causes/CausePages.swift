@@ -32,8 +32,8 @@ struct CausePages: PlatformPageGroup {
         [
             PageRoute(
                 "/causes/{event}",
-                sending: .users,
                 keeping: GiftForm.linkNames,
+                performing: [.donate, .post("/v1/recurring-gifts")],
                 show: show,
                 send: giving.give
             ).admittingGuests().drafting(GiftForm.personalNames),

@@ -9,7 +9,20 @@ import KVStore
 struct MatchingPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
-    var routes: [PageRoute] { [PageRoute("/organize/{event}/matching", for: .users, show: show, send: change)] }
+    var routes: [PageRoute] {
+        [
+            PageRoute(
+                "/organize/{event}/matching",
+                for: .users,
+                performing: [
+                    .addPledge, .delete("/v1/events/{event}/pledges/{pledge}"),
+                    .put("/v1/events/{event}/pledges/{pledge}/marked-paid"),
+                ],
+                show: show,
+                send: change
+            )
+        ]
+    }
 
     private struct Row: Sendable {
         let id: String

@@ -42,6 +42,7 @@ struct GiftSubmission: Sendable {
                 for: .users,
                 guests: .visit,
                 keeping: GiftForm.linkNames + ["card"],
+                performing: [.donate, .post("/v1/recurring-gifts")],
                 show: showCard,
                 send: giveFromCard
             ).drafting(GiftForm.personalNames),

@@ -8,8 +8,16 @@ import Hummingbird
 extension DoorPages {
     var guestRoutes: [PageRoute] {
         [
-            PageRoute(sendingTo: "/events/{event}/door/undo", undo),
-            PageRoute(sendingTo: "/events/{event}/door/frames", decode),
+            PageRoute(
+                sendingTo: "/events/{event}/door/undo",
+                performing: [.delete("/v1/tickets/{ticket}/check-in")],
+                undo
+            ),
+            PageRoute(
+                sendingTo: "/events/{event}/door/frames",
+                performing: [.post("/v1/events/{event}/door/frames")],
+                decode
+            ),
         ]
     }
 

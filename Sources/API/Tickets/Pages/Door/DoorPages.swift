@@ -17,9 +17,16 @@ struct DoorPages: SimplePageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/events/{event}/door", for: .users, keeping: ["gate"], show: show, send: check),
+            PageRoute(
+                "/events/{event}/door",
+                for: .users,
+                keeping: ["gate"],
+                performing: [.post("/v1/check-ins")],
+                show: show,
+                send: check
+            ),
             PageRoute("/events/{event}/door/list", for: .users, show: list),
-            PageRoute(sendingTo: "/events/{event}/door/scans", scan),
+            PageRoute(sendingTo: "/events/{event}/door/scans", performing: [.post("/v1/check-ins")], scan),
             PageRoute("/events/{event}/door/flagged", for: .users, show: showFlagged),
             PageRoute("/events/{event}/door/worker.js", show: worker),
         ] + guestRoutes

@@ -23,8 +23,14 @@ struct EventPages: PlatformPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/events/{event}", sending: .users, keeping: PlaceChoice.names, show: show, send: reserve)
-                .admittingGuests(),
+            PageRoute(
+                "/events/{event}",
+                keeping: PlaceChoice.names,
+                performing: [.createReservation],
+                show: show,
+                send: reserve
+            )
+            .admittingGuests(),
             PageRoute("/events/{event}/calendar.ics", show: showCalendar),
         ]
     }

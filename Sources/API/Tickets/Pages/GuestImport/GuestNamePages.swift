@@ -17,8 +17,15 @@ struct GuestNamePages: OrganizerPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/organize/{event}/guests/names", for: .users, keeping: ["order"], show: show, send: send)
-                .acceptingUpload(bytesLimit: Self.maxWorkbookBytes)
+            PageRoute(
+                "/organize/{event}/guests/names",
+                for: .users,
+                keeping: ["order"],
+                performing: [.post("/v1/events/{event}/guests/changes"), .addStaffOrder],
+                show: show,
+                send: send
+            )
+            .acceptingUpload(bytesLimit: Self.maxWorkbookBytes)
         ]
     }
 

@@ -25,8 +25,28 @@ struct GuestListPages: PageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/organize/{event}/guests", for: .users, keeping: Self.kept, show: show, send: act),
-            PageRoute("/events/{event}/door/guests", for: .users, keeping: Self.kept, show: show, send: act),
+            PageRoute(
+                "/organize/{event}/guests",
+                for: .users,
+                keeping: Self.kept,
+                performing: [
+                    .post("/v1/events/{event}/guests/changes"), .sendTickets, .put("/v1/tickets/{ticket}/check-in"),
+                    .delete("/v1/tickets/{ticket}/check-in"),
+                ],
+                show: show,
+                send: act
+            ),
+            PageRoute(
+                "/events/{event}/door/guests",
+                for: .users,
+                keeping: Self.kept,
+                performing: [
+                    .post("/v1/events/{event}/guests/changes"), .sendTickets, .put("/v1/tickets/{ticket}/check-in"),
+                    .delete("/v1/tickets/{ticket}/check-in"),
+                ],
+                show: show,
+                send: act
+            ),
             PageRoute("/organize/{event}/guests.csv", for: .users) { call in
                 let file = try await GuestListFile(of: call.id("event"), for: call.user(), platform.tickets.guests)
                 return .other(try file.download(within: budget))

@@ -13,6 +13,7 @@ struct TableGuestPages: SimplePageGroup {
                 "/reservations/{reservation}/guests",
                 for: .users,
                 guests: .object(.reservation),
+                performing: [.post("/v1/reservations/{reservation}/guests/changes"), .sendHostedTickets],
                 show: show,
                 send: save
             )

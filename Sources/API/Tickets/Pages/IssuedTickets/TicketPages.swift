@@ -20,6 +20,7 @@ struct TicketPages: SimplePageGroup {
                 "/tickets/{ticket}/details",
                 for: .users,
                 guests: .object(.ticket),
+                performing: [.put("/v1/tickets/{ticket}/attendee")],
                 show: showDetails,
                 send: saveDetails
             ),
@@ -27,6 +28,7 @@ struct TicketPages: SimplePageGroup {
                 "/tickets/{ticket}/pass-on",
                 for: .users,
                 guests: .object(.ticket),
+                performing: [.transferTicket],
                 show: showPassingOn,
                 send: passOn
             ).admittingRepetitions { try Self.transfer(in: $0).key },
@@ -34,6 +36,7 @@ struct TicketPages: SimplePageGroup {
                 "/tickets/{ticket}/give-back",
                 for: .users,
                 guests: .object(.ticket),
+                performing: [.refundReservation],
                 show: showGivingBack,
                 send: giveBack
             ),

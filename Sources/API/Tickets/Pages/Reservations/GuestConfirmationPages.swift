@@ -14,6 +14,7 @@ struct GuestConfirmationPages: SimplePageGroup {
                 "/reservations/{reservation}/confirm",
                 for: .users,
                 guests: .object(.reservation),
+                performing: [.payReservation],
                 show: show,
                 send: confirm
             )

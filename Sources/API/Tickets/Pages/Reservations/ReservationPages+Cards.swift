@@ -19,6 +19,7 @@ extension ReservationPages {
                 for: .users,
                 guests: .object(.reservation),
                 keeping: ["card", "attempt"],
+                performing: [.payReservation],
                 show: showCard,
                 send: payFromCard
             )

@@ -15,7 +15,18 @@ struct ReservationPages: SimplePageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/reservations/{reservation}", for: .users, guests: .object(.reservation), show: show, send: pay),
+            PageRoute(
+                "/reservations/{reservation}",
+                for: .users,
+                guests: .object(.reservation),
+                performing: [
+                    .payReservation, .put("/v1/reservations/{reservation}/attendees"),
+                    .put("/v1/reservations/{reservation}/billing"), .put("/v1/reservations/{reservation}/gift"),
+                    .delete("/v1/reservations/{reservation}/gift"),
+                ],
+                show: show,
+                send: pay
+            ),
             PageRoute(
                 "/reservations/{reservation}/total",
                 for: .users,
@@ -23,7 +34,11 @@ struct ReservationPages: SimplePageGroup {
                 keeping: ["gift"],
                 show: showTotal
             ),
-            PageRoute(sendingTo: "/reservations/{reservation}/release", guests: .object(.reservation), release),
+            PageRoute(
+                sendingTo: "/reservations/{reservation}/release",
+                performing: [.delete("/v1/reservations/{reservation}")],
+                release
+            ),
         ] + cardRoutes
     }
 

@@ -10,7 +10,16 @@ struct BillingPages: SimplePageGroup {
 
     var routes: [PageRoute] {
         let path = "/reservations/{reservation}/invoice"
-        return [PageRoute(path, for: .users, guests: .object(.reservation), show: show, send: save)]
+        return [
+            PageRoute(
+                path,
+                for: .users,
+                guests: .object(.reservation),
+                performing: [.put("/v1/reservations/{reservation}/billing")],
+                show: show,
+                send: save
+            )
+        ]
     }
 
     private struct View: Sendable {

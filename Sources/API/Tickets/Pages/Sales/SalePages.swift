@@ -19,6 +19,7 @@ struct SalePages: OrganizerPageGroup {
                 "/organize/{event}/sales/{reservation}",
                 for: .users,
                 keeping: ["ticket*"],
+                performing: [.refundReservation],
                 show: showOne,
                 send: refund
             ),

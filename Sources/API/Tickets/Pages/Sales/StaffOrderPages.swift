@@ -9,14 +9,27 @@ struct StaffOrderPages: OrganizerPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/organize/{event}/guests/new", for: .users, show: showNew, send: add),
+            PageRoute(
+                "/organize/{event}/guests/new",
+                for: .users,
+                performing: [.addStaffOrder],
+                show: showNew,
+                send: add
+            ),
             PageRoute(
                 "/organize/{event}/sales/{reservation}/payment",
                 for: .users,
+                performing: [.payStaffOrderOffline],
                 show: showPayment,
                 send: recordPayment
             ),
-            PageRoute("/organize/{event}/sales/{reservation}/reminder", for: .users, show: showReminder, send: remind),
+            PageRoute(
+                "/organize/{event}/sales/{reservation}/reminder",
+                for: .users,
+                performing: [.remindOfPayment],
+                show: showReminder,
+                send: remind
+            ),
         ]
     }
 

@@ -11,7 +11,18 @@ struct SeatingPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
     var routes: [PageRoute] {
-        [PageRoute("/organize/{event}/seating", for: .users, show: show, send: change)]
+        [
+            PageRoute(
+                "/organize/{event}/seating",
+                for: .users,
+                performing: [
+                    .post("/v1/events/{event}/tables"), .delete("/v1/events/{event}/tables/{table}"),
+                    .post("/v1/events/{event}/paddles"), .post("/v1/events/{event}/seats"),
+                ],
+                show: show,
+                send: change
+            )
+        ]
     }
 
     private struct PartyRow: Sendable {

@@ -8,7 +8,9 @@ import KVStore
 struct EventCopyPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
-    var routes: [PageRoute] { [PageRoute("/organize/{event}/copy", for: .users, show: show, send: copy)] }
+    var routes: [PageRoute] {
+        [PageRoute("/organize/{event}/copy", for: .users, performing: [.copyEvent], show: show, send: copy)]
+    }
 
     private struct View: Sendable {
         let hasDate: Bool

@@ -11,9 +11,22 @@ struct PromoCodePages: OrganizerPageGroup {
 
     var routes: [PageRoute] {
         [
-            PageRoute("/organize/{event}/codes", for: .users, show: showAll, send: make),
-            PageRoute("/organize/{event}/codes/edit", for: .users, keeping: ["code"], show: showOne, send: change),
-            PageRoute(sendingTo: "/organize/{event}/codes/end") { try await end($0) },
+            PageRoute(
+                "/organize/{event}/codes",
+                for: .users,
+                performing: [.createPromoCode],
+                show: showAll,
+                send: make
+            ),
+            PageRoute(
+                "/organize/{event}/codes/edit",
+                for: .users,
+                keeping: ["code"],
+                performing: [.replacePromoCode],
+                show: showOne,
+                send: change
+            ),
+            PageRoute(sendingTo: "/organize/{event}/codes/end", performing: [.endPromoCode]) { try await end($0) },
         ]
     }
 

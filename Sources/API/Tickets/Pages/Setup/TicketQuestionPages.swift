@@ -8,7 +8,17 @@ import Hummingbird
 struct TicketQuestionPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
-    var routes: [PageRoute] { [PageRoute("/organize/{event}/questions", for: .users, show: show, send: save)] }
+    var routes: [PageRoute] {
+        [
+            PageRoute(
+                "/organize/{event}/questions",
+                for: .users,
+                performing: [.put("/v1/events/{event}/ticket-questions")],
+                show: show,
+                send: save
+            )
+        ]
+    }
 
     private struct View: Sendable {
         let hasTypes: Bool

@@ -12,8 +12,20 @@ struct TicketTypePages: OrganizerPageGroup {
     var routes: [PageRoute] {
         [
             PageRoute("/organize/{event}/tickets", for: .users, show: showAll),
-            PageRoute("/organize/{event}/tickets/new", for: .users, show: showNew, send: make),
-            PageRoute("/organize/{event}/tickets/{type}", for: .users, show: showOne, send: change),
+            PageRoute(
+                "/organize/{event}/tickets/new",
+                for: .users,
+                performing: [.createTicketType],
+                show: showNew,
+                send: make
+            ),
+            PageRoute(
+                "/organize/{event}/tickets/{type}",
+                for: .users,
+                performing: [.patch("/v1/events/{event}/ticket-types/{type}")],
+                show: showOne,
+                send: change
+            ),
         ]
     }
 
