@@ -1,3 +1,4 @@
+import GalaText
 import TestAssertions
 import Testing
 
