@@ -3,6 +3,9 @@ import GalaText
 /// Writes the content lines of an iCalendar object (RFC 5545, section 3.1).
 ///
 /// No value can start a line of its own: text is escaped, and control characters are removed from everything.
+///
+/// Gala does not link libical, because it expands some rules wrongly (see ``RecurrenceRule``), and writing lines alone
+/// does not justify the dependency.
 package struct CalendarWriter {
     package private(set) var bytes: [UInt8] = []
 

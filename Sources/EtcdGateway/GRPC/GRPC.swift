@@ -4,6 +4,9 @@ import NIOCore
 import NIOHPACK
 
 /// gRPC's headers and framing. See https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md.
+///
+/// Gala does not use grpc-swift, which would lengthen the build, hide NIOHTTP2's limits, and hold a whole message in
+/// memory.
 enum GRPC {
     /// The headers of a request, as far as they matter.
     struct Head {

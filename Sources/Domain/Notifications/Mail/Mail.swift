@@ -5,6 +5,9 @@ import DomainCore
 /// Every attempt has the same `Message-ID` and `Date`, but renders the text and the ``MailContent`` anew. The subject,
 /// the names and the text are encoded, so they cannot inject a header or a tag. Addresses and additional header fields
 /// are written as they are, and must have no line break.
+///
+/// Gala writes MIME itself, because the same input must give the same bytes, also in the simulator. A binding to GMime
+/// would be about as long.
 struct Mail: Sendable {
     let id: DeliveryID
     let from: NotificationSettings.Sender
