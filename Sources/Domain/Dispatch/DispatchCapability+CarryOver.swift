@@ -10,6 +10,6 @@ extension DispatchCapability: CarryOverProvider {
     package static let droppedTables = [
         "engagements", "dispatch-requests", "dispatch-offers", "orders", "order-history", "order-code-tries",
         "order-feedback", "dispatch-ratings", "social-posts", "dispatch-promo-uses", "invoices",
-        "latest-invoice-numbers",
+        "latest-invoice-numbers", "order-chargebacks",
     ]
 }
