@@ -70,6 +70,7 @@ import Testing
         try await model.addMonthEndRecords()
         try await model.addGiftAidRecords()
         try await model.addDinnerRecords()
+        try await addALateChargeAndAnOrderForAnEvent()
         try await model.addDecisionAndSecurityEntry()
         for index in catalog.declarations where index.index != nil {
             let found = try await IndexDamage(model).isDetected(in: index)
@@ -161,6 +162,21 @@ import Testing
             refunded.refunds = [.init(date: offline.date, amount: 1, recordedAt: now)]
             refunded.refunds[0].isByHand = true
             try await txn.save(refunded, replacing: offline)
+        }
+    }
+
+    private func addALateChargeAndAnOrderForAnEvent() async throws {
+        let rows = try model.contents.map { try ScannedEntry($0) }
+        let sales: [Reservation] = try rows.filter { $0.table == .reservations }.map { try $0.record() }
+        let sale = try require(sales.first { $0.isPaidOnline })
+        let order: Order = try firstRow(of: .orders).record()
+        _ = try await Database(model).transact { txn in
+            var late = sale
+            late.charged = sale.made
+            try await txn.save(late, replacing: sale)
+            var named = order
+            named.details.event = sale.event
+            try await txn.save(named, replacing: order)
         }
     }
 
