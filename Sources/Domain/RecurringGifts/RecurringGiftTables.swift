@@ -41,6 +41,9 @@ extension RecurringGift: TableRecord {
     )
 
     /// Lists the running gifts to an event in the order in which its organization sees them.
+    ///
+    /// It also lists the gifts whose first payment is processing. The commit that settles a payment to many causes has no
+    /// room for another entry for each.
     static let byStart = TableIndex<RecurringGift>(
         .recurringGiftsByStart,
         "recurring-gifts-by-start",
@@ -48,7 +51,7 @@ extension RecurringGift: TableRecord {
         value: .record(RecurringGiftIndexEntry.self),
         backfill: Backfill("recurring-gifts-by-start", since: 9),
         entries: { recurring in
-            guard recurring.isRunning else { return [] }
+            guard recurring.isRunning || recurring.status == .processing else { return [] }
             return recurring.gift.allocations.map {
                 let list = RecurringGiftKeys.gifts(to: $0.event, madeAt: recurring.made)
                 return IndexEntry(list.appendingNewestFirst(recurring.id), RecurringGiftIndexEntry(recurring))

@@ -56,6 +56,24 @@ import Testing
         try await expectEqual(platform.cards.breaches(), [])
     }
 
+    /// The commit that settles the first payment has ten operations for each cause.
+    @Test func aCardGiftToManyCausesIsSettledAndOnlyThenListed() async throws {
+        let database = platform.services.database
+        try await Backfills(database, capabilities: Capabilities.all).complete()
+        var causes: [EventID] = []
+        for _ in 0..<92 { causes.append(try await cause()) }
+        let always = Instant(milliseconds: 0)...Instant.latest
+        let made = try await platform.make(causes.map { ($0, 10) }, from: "tok_late")
+        expectEqual(made.status, 202)
+        try await expectEqual(database.snapshot().recurringGiftIDs(to: causes[0], madeIn: always), [])
+
+        try await platform.runJobs(after: .seconds(30), steps: 10)
+        let gift = try await platform.gift(made)
+        expectEqual(gift.status, .active)
+        try await expectEqual(database.snapshot().recurringGiftIDs(to: causes[0], madeIn: always), [gift.id])
+        try await expectEqual(platform.cards.breaches(), [])
+    }
+
     /// Every card that succeeds once can be charged again.
     @Test(arguments: [
         "tok_late", "tok_timeout", "tok_twice", "tok_early", "tok_reordered", "tok_refund_late", "pm_card_visa",

@@ -73,7 +73,7 @@ extension Snapshot {
         var seen: Set<RecurringGiftID> = []
         while let page = try await cursor.nextPage() {
             let gifts = try await recurringGifts(indexedBy: page.items).filter { seen.insert($0.id).inserted }
-            guard try await body(gifts) else { return }
+            guard try await body(gifts.filter(\.isRunning)) else { return }
         }
     }
 
@@ -87,7 +87,7 @@ extension Snapshot {
         let earliest = RecurringGiftKeys.gifts(to: event, madeAt: period.lowerBound)
         var ids: [RecurringGiftID] = []
         try await forEachPage(in: [KeyRange(latest.bytes, earliest.range.upper)]) { entries in
-            ids += try entries.map { try ScannedEntry($0).record(RecurringGiftIndexEntry.self).gift }
+            ids += try await recurringGifts(indexedBy: entries).filter(\.isRunning).map(\.id)
         }
         return ids
     }
