@@ -8,16 +8,12 @@ import Hummingbird
 struct SignInPages: PageGroup {
     private let sessions: PageSessions
     private let signUps: SignUps?
-    private let signUpRate: RateLimiter
-    private let resetRate: RateLimiter
     private let hasMail: Bool
     private let inbox: Inbox?
 
     init?(_ services: PageServices) {
         sessions = services.sessions
         signUps = services.users.map { SignUps(accounts: $0.accounts, sessions: services.api.sessions) }
-        signUpRate = services.api.signUps
-        resetRate = services.api.passwordResets
         hasMail = services.platform?.notifications.hasMail ?? false
         inbox = services.platform?.notifications.inbox
     }
@@ -204,8 +200,6 @@ struct SignInPages: PageGroup {
     @Sendable private func signUp(_ call: PageCall) async throws -> PageReply {
         guard let signUps else { throw Problem.noSession }
         let applicant = try call.read(Applicant.read)
-        let allowance = signUpRate.take(ClientNetwork.name(of: call.address))
-        guard allowance.isGranted else { throw Problem.rateLimited(allowance) }
         try await sessions.sessions.refuseSiteName(asPassword: applicant.password, at: "/password")
         do {
             _ = try await call.runIdempotent {
@@ -277,7 +271,6 @@ struct SignInPages: PageGroup {
         guard hasMail else { return Self.resetUnavailable.page() }
         guard let signUps else { throw Problem.noSession }
         let typed = try call.read { $0.required("username", tr("Username or email"), .text(1...256)) }
-        try checkResetRate(call)
         // An invalid user name gets the same response as an unknown one.
         let accounts = signUps.accounts
         if Profile.isAddress(typed) {
@@ -307,7 +300,6 @@ struct SignInPages: PageGroup {
     @Sendable private func setPassword(_ call: PageCall) async throws -> PageReply {
         guard let signUps else { throw Problem.noSession }
         let completion = try call.read(Completion.read)
-        try checkResetRate(call)
         try await signUps.accounts.checkReset(completion.code)
         try await sessions.sessions.refuseSiteName(asPassword: completion.password, at: "/password")
         try await sessions.sessions.completeReset(completion.code, password: completion.password)
@@ -317,10 +309,5 @@ struct SignInPages: PageGroup {
             tr("You can sign in with it now. Your sessions have ended, and your settings show what else has."),
             [.init("/sign-in", tr("Sign in"))]
         ).page()
-    }
-
-    private func checkResetRate(_ call: PageCall) throws(Problem) {
-        let allowance = resetRate.take(ClientNetwork.name(of: call.address))
-        guard allowance.isGranted else { throw .rateLimited(allowance) }
     }
 }

@@ -9,14 +9,12 @@ import KVStore
 struct GuestPages: PlatformPageGroup {
     private let guests: GuestVisits
     private let sessions: PageSessions
-    private let rate: RateLimiter
     private let personalData: PersonalDataRequests
 
     init?(_ services: PageServices, _ platform: Platform) {
         guard let personalData = PersonalDataRequests(services.api) else { return nil }
         guests = platform.guests
         sessions = services.sessions
-        rate = services.api.guestVisits
         self.personalData = personalData
     }
 
@@ -76,7 +74,6 @@ struct GuestPages: PlatformPageGroup {
 
     @Sendable private func requestLink(_ call: PageCall) async throws -> PageReply {
         let address = try call.read { $0.required("email", tr("Email"), .email) }
-        try rate.require(for: call)
         try await guests.requestSignIn(for: address, in: PageLanguage.current.rawValue)
         return .redirect("/guest?sent")
     }

@@ -9,12 +9,10 @@ struct SupportVisitorPages: PlatformPageGroup {
     static let path = "/support/ask"
 
     private let platform: Platform
-    private let rate: RateLimiter
     private let budget: MemoryBudget
 
     init(_ services: PageServices, _ platform: Platform) {
         self.platform = platform
-        rate = services.api.supportQuestions
         budget = services.bodies.budget
     }
 
@@ -52,7 +50,6 @@ struct SupportVisitorPages: PlatformPageGroup {
                 language: PageLanguage.current
             )
         }
-        try rate.require(for: call)
         var number: UInt64 = 0
         do {
             try await call.repeating { number = try await platform.supportInbound.ask(question) }

@@ -135,7 +135,7 @@ extension APIServices {
 
 extension RateLimiter {
     /// Counts a request against its client address.
-    package func require(for call: PageCall) throws(Problem) {
+    func require(for call: PageCall) throws(Problem) {
         let allowance = take(ClientNetwork.name(of: call.address))
         guard !allowance.isGranted else { return }
         var problem = Problem.rateLimited(allowance)

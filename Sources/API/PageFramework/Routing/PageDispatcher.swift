@@ -280,6 +280,7 @@ package struct PageDispatcher: Sendable {
                 let form = call.form.renewed().withNotice(tr("Please check the form and send it again"))
                 throw FormRejection(form: form, status: 403)
             }
+            for limit in route.addressLimits { try limit.require(for: call) }
             if let attachments = route.attachments, !files.isEmpty {
                 try await call.store(files, in: attachments)
             }

@@ -15,8 +15,8 @@ extension PageRoute {
     /// shown on that page again. It admits guests only if all of its routes do. The page then says which pass it needs,
     /// because its path may name another object than a route's path. A form without a page takes its routes' pass.
     ///
-    /// Rate limits and idempotency keys are not inherited. A check that depends on a record belongs in the service that
-    /// the form and its route both call.
+    /// A submission also counts against its routes' limits per client address. Idempotency keys are not inherited. A
+    /// check that depends on a record belongs in the service that the form and its route both call.
     package func inheritingAccess(from declarations: [Endpoint: Operation]) throws(InheritanceError) -> PageRoute {
         var route = self
         var passes: Set<GuestAccess?> = []
@@ -25,6 +25,9 @@ extension PageRoute {
             if guestAccess != nil || admitsGuests, operation.guestAccess == nil { throw .closedToGuests(endpoint) }
             route.sending = max(route.sending, Self.level(of: operation))
             passes.insert(operation.guestAccess)
+            if case .addresses(let limit) = operation.rate, !route.addressLimits.contains(where: { $0 === limit }) {
+                route.addressLimits.append(limit)
+            }
         }
         if show == nil, passes.count == 1, let pass = passes.first { route.guestAccess = pass }
         return route

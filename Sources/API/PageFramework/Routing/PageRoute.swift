@@ -73,6 +73,8 @@ package struct PageRoute: Sendable {
     var sending: Access
     /// The API's routes whose operations the form performs.
     let performed: [Endpoint]
+    /// The limits per client address that the form shares with those routes.
+    var addressLimits: [RateLimiter] = []
     /// The fields that are preserved across sign-in.
     let kept: [String]
     /// See ``drafting(_:)``.

@@ -70,4 +70,18 @@ import Testing
         }
     }
 
+    @Test func formsInheritTheLimitsPerAddressOfTheirRoutes() async throws {
+        let pages = try await Pages.routes(TestServer().service.pageServices)
+        let found = pages.flatMap { page in page.addressLimits.map { "\(page.path) \($0.policy.name)" } }
+        let expected = [
+            "/confirm-email password-reset",
+            "/forgot-password password-reset",
+            "/guest guest",
+            "/guest/sign-in guest",
+            "/new-password password-reset",
+            "/sign-up sign-up",
+            "/support/ask support-question",
+        ]
+        expectEqual(found.sorted(), expected)
+    }
 }

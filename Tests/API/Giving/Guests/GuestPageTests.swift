@@ -189,4 +189,17 @@ import Testing
             expectEqual(scene.world.sessions(at: scene.now).count, 1)
         }
     }
+
+    @Test func theFormOfASignInLinkSharesTheLimitOfItsRoute() async throws {
+        try await GuestScene.run { scene in
+            try await scene.client.configure("http.guestsPerMinute", "1")
+            let browser = Browser(scene.client.client)
+            let form = try await browser.open("/guest/sign-in?token=unknown").form("/guest/sign-in")
+            try await expectEqual(browser.send(form).status, 410)
+            let limited = try await browser.send(form)
+            expectEqual(limited.status, 429)
+            try expectEqual(limited.form("/guest/sign-in").fields["link"], "unknown")
+            try await expectEqual(scene.send(.post, "/v1/guests/sessions", "", "{}").status, 429)
+        }
+    }
 }
