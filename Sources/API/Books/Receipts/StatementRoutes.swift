@@ -84,17 +84,13 @@ package struct StatementRoutes: PlatformRouteGroup {
             ) { call in
                 let id: OrganizationID = try call.id("id")
                 let donor: DonorID = try call.id("contact")
-                let snapshot = try await platform.services.database.snapshot()
-                // As with the donor list, the admin role gives no access to an organization's contacts.
-                try await platform.services.require(.manager, in: id, Actor(user: call.user(), roles: []), snapshot)
-                let year = try await year(call, id, snapshot)
-                guard try call.parameter(Self.receipts) == true else {
-                    return try await printer.print(
-                        [platform.receipts.statement(ofDonor: donor, from: id, year: year)],
-                        call
-                    )
-                }
-                return try await printer.print(platform.receipts.documents(ofDonor: donor, from: id, year: year), call)
+                let year = try await year(call, id, platform.services.database.snapshot())
+                let receipts = platform.receipts
+                let documents =
+                    try call.parameter(Self.receipts) == true
+                    ? try await receipts.documents(ofDonor: donor, from: id, year: year, for: call.user())
+                    : [try await receipts.statement(ofDonor: donor, from: id, year: year, for: call.user())]
+                return try await printer.print(documents, call)
             },
             Route(
                 .mailStatements,

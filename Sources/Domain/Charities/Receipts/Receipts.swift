@@ -92,7 +92,7 @@ package struct Receipts: Sendable {
     /// Returns the statement of a donor record, with the gifts of the records that were merged into it.
     ///
     /// - Throws: `not-found`, `too-many-gifts`.
-    package func statement(ofDonor id: DonorID, from organization: OrganizationID, year: Int) async throws -> Receipt {
+    func statement(ofDonor id: DonorID, from organization: OrganizationID, year: Int) async throws -> Receipt {
         let snapshot = try await database.snapshot()
         guard let donor = try await snapshot.donor(id, of: organization) else { throw DomainError.notFound }
         let builder = try await StatementBuilder(of: organization, in: snapshot)

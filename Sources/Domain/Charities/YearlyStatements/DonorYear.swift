@@ -1,7 +1,7 @@
 import DomainAccounts
-package import DomainCore
+import DomainCore
 import DomainDonations
-package import DomainDonors
+import DomainDonors
 import DomainNotifications
 import KVStore
 
@@ -162,8 +162,7 @@ extension Receipts {
     /// checks no permission.
     ///
     /// - Throws: `not-found`, `too-many-gifts`.
-    package func documents(ofDonor id: DonorID, from organization: OrganizationID, year: Int) async throws -> [Receipt]
-    {
+    func documents(ofDonor id: DonorID, from organization: OrganizationID, year: Int) async throws -> [Receipt] {
         let builder = try await StatementBuilder(of: organization, in: database.snapshot())
         guard let donor = try await builder.snapshot.donor(id, of: organization),
             let issued = try await DonorYear(of: donor, year: year, builder)?.issue(in: database),
