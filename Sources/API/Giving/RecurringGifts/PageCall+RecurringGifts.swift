@@ -32,7 +32,7 @@ extension PageCall {
 
     /// Returns the caller's access to the recurring gift in the page's path.
     func ownGifts(_ platform: Platform) throws -> OwnRecurringGifts {
-        OwnRecurringGifts(of: try user(), openTo: context.caller?.guest, platform)
+        platform.ownRecurringGifts(of: try user(), openTo: context.caller?.guest)
     }
 
     /// Returns the caller's access to a recurring gift that a form names.
@@ -43,10 +43,10 @@ extension PageCall {
         let snapshot = try await platform.services.database.snapshot()
         if let pass = context.caller?.guest {
             guard try await snapshot.opens(pass, object) else { throw Problem.notFound() }
-            return OwnRecurringGifts(of: pass.user, openTo: pass, platform)
+            return platform.ownRecurringGifts(of: pass.user, openTo: pass)
         }
         for pass in try await snapshot.guestPasses(of: user()) where try await snapshot.opens(pass, object) {
-            return OwnRecurringGifts(of: pass.user, openTo: pass, platform)
+            return platform.ownRecurringGifts(of: pass.user, openTo: pass)
         }
         return try ownGifts(platform)
     }

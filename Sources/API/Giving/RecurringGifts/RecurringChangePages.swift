@@ -136,23 +136,24 @@ struct RecurringChangePages: SimplePageGroup {
     // MARK: Cards
 
     private func changeCard(of gift: RecurringGift, _ call: PageCall) async throws -> PageReply {
-        if gift.isPart { return .redirect("/me/recurring/\(gift.id)/change") }
         if let fault = platform.cardFault(in: gift.gift.total) {
             throw FormRejection(form: call.form.withNotice(fault))
         }
         let path = "/me/recurring/\(gift.id)/card"
-        let user = try call.user()
+        let own = try call.ownGifts(platform)
         let key = try call.key(for: .changeCard.with(gift.id), nil)
         do {
             _ = try await call.runIdempotent {
-                try await gifts.changeCard(
+                try await own.changeCard(
                     gift.id,
                     returnURL: call.site(or: platform.site) + path,
-                    by: user,
                     once: key,
                     answer: RecurringGiftSchemas.cardChangeBegun
                 )
             }
+        } catch let error as DomainError where error.matches(.sharedPayment) {
+            // That page explains why the card cannot be changed.
+            return .redirect("/me/recurring/\(gift.id)/change")
         } catch {
             throw FormRejection(card: error, call.form, outcome: tr("Nothing was changed")) ?? error
         }

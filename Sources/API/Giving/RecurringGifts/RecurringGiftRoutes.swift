@@ -23,7 +23,7 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
     var routes: [Route] { ofAll + ofOne }
 
     private func own<Body>(_ call: Call<Body>) throws -> OwnRecurringGifts {
-        OwnRecurringGifts(of: try call.user(), openTo: call.context.caller?.guest, platform)
+        platform.ownRecurringGifts(of: try call.user(), openTo: call.context.caller?.guest)
     }
 
     private var ofAll: [Route] {
@@ -115,11 +115,9 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                 reply: .recorded(RecurringGiftSchemas.gift, statuses: [202]),
                 problems: [.illegalTransition, .sharedPayment] + ProblemKind.cardProblems
             ) { call in
-                try await own(call).requireWhole(call.id("gift"))
-                return try await gifts.changeCard(
+                try await own(call).changeCard(
                     call.id("gift"),
                     returnURL: call.body,
-                    by: call.user(),
                     once: call.key,
                     answer: RecurringGiftSchemas.cardChangeBegun
                 )
@@ -141,8 +139,7 @@ struct RecurringGiftRoutes: SimpleRouteGroup {
                     .tooManyUnsettled, .upgradeNotFinished, .sharedPayment,
                 ] + ProblemKind.cardProblems
             ) { call in
-                try await own(call).requireWhole(call.id("gift"))
-                return try await gifts.repair(
+                try await own(call).repair(
                     call.id("gift"),
                     returnURL: call.body,
                     once: call.requiredKey,

@@ -52,7 +52,7 @@ extension RecurringGiftsCapability: GiftRepetitionProvider {
     ) async throws -> RecurringGift? {
         guard let id = donation.recurringGift, donation.status != .processing else { return nil }
         do {
-            return try await OwnRecurringGifts(of: donation.donor, openTo: pass, platform).gift(id).record
+            return try await platform.ownRecurringGifts(of: donation.donor, openTo: pass).gift(id).record
         } catch let error as DomainError where error == .notFound {
             return nil
         }

@@ -185,9 +185,9 @@ struct RecurringPages: SimplePageGroup {
             call.site(or: platform.site) + "\(Self.path)/\(id)" + (query.isEmpty ? "?" : query + "&")
             + Self.returnMarker
         do {
-            try await call.ownGifts(platform).requireWhole(id)
+            let own = try call.ownGifts(platform)
             _ = try await call.runIdempotent {
-                try await gifts.repair(id, returnURL: returnURL, once: key, answer: RecurringGiftSchemas.answer)
+                try await own.repair(id, returnURL: returnURL, once: key, answer: RecurringGiftSchemas.answer)
             }
         } catch TransactionError.unknown, TransactionError.noLeader {
             let lead = tr("Check again in a moment. You will not be charged twice.")

@@ -160,6 +160,13 @@ extension ChangedAddressTests {
             for step in ["/card", "/payment"] {
                 try await expectEqual(scene.send(.post, gift.path + step, pass(), checkout).code, "shared-payment")
             }
+            let browser = Browser(scene.client.client)
+            _ = try await browser.open("/guest/open?token=" + gift.link)
+            let changePage = "/me/recurring/\(gift.id)/change"
+            let form = try await browser.open(changePage).form()
+            try await expectEqual(browser.send(form, ["step": "card"]).address, changePage)
+            try await expectEqual(gift.stored().cardChange?.session, nil)
+
             let raise =
                 #"[{"eventId": "\#(scene.event)", "amount": 9000}, {"eventId": "\#(gift.roof)", "amount": 1705}]"#
             let refusals = [#"{"allocations": \#(raise)}"#: 422, #"{"nextAt": "2099-01-01T00:00:00Z"}"#: 409]
