@@ -22,6 +22,12 @@ import Testing
         expectEqual(S3Storage.escape("a.b~/+="), "a.b~%2F%2B%3D")
     }
 
+    @Test(arguments: [Array("&#x1;".utf8), Array("&#x1b;".utf8), Array("&#31;".utf8), [1], [0xFF]])
+    func aForeignKeyThatXMLForbidsIsSkipped(character: [UInt8]) {
+        let listing = Self.listing.replacing(Array("not plain".utf8), with: Array("not".utf8) + character)
+        expectEqual(S3Listing(listing, prefix: "a/")?.names, ["one.log", "full"])
+    }
+
     @Test func aCutListingIsRejectedAndADamagedOneNamesNoOtherPath() {
         for index in Self.listing.indices {
             expectNil(S3Listing(Array(Self.listing[..<index]), prefix: "a/"))
