@@ -71,8 +71,10 @@ package struct DeliveryReport: Hashable, Sendable {
     /// Returns the first value of each of these names in a header, not decoded.
     private static func fields(_ names: [String], in header: [UInt8]) -> [String: String] {
         var values: [String: String] = [:]
-        // The line break before a boundary belongs to the boundary, so the last field may have none.
-        MIMEEntity.withParsed(MailSource(header + [10]).header) { entity in
+        // GMime skips a malformed line, such as a mailbox's `>From`, only after a valid one. The line break before a
+        // boundary belongs to the boundary, so the last field may have none.
+        let lines = Array("MIME-Version: 1.0\n".utf8) + header + [10]
+        MIMEEntity.withParsed(MailSource(lines).header) { entity in
             for name in names { values[name] = entity.headers(name).first }
         }
         return values

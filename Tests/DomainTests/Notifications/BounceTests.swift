@@ -161,6 +161,13 @@ import Testing
         expect(try await welcomed.isBounced)
     }
 
+    @Test func theReturnedMailMayBeginWithAMalformedLine() async throws {
+        let welcomed = try await WelcomeFixture()
+        let returned = ">From gala@localhost Sun Mar  1 12:00:00 2026\r\n" + welcomed.mail
+        expect(try await welcomed.take(Self.report(returned)))
+        expect(try await welcomed.isBounced)
+    }
+
     /// Mail that is piped to a program has bare line feeds. The proof directly precedes a boundary.
     @Test func linesMayEndWithoutCarriageReturns() async throws {
         let welcomed = try await WelcomeFixture()
