@@ -8,6 +8,7 @@ import Testing
 @testable import APISiteServices
 @testable import APIStore
 @testable import APITestSupport
+@testable import DomainNotifications
 
 /// Generates reference pages from the program's declarations. `Tests/Docs` has those that need no build.
 @Suite struct ReferenceTests {
@@ -78,6 +79,24 @@ import Testing
             Numbers are stored, so they never change and are never reused. The next table is `.extended(\(next))`.
 
             \(ReferencePage.table(["number", "table", "capability", "key", "value", "on a user's erasure"], rows))
+            """
+        )
+    }
+
+    @Test func notificationsPageMatchesTheTemplates() throws {
+        let templates = TemplateCatalog(Capabilities.all).all
+        let sections = Topic.allCases.map { topic in
+            let kinds = templates.filter { $0.topic == topic }.map(\.name).sorted()
+            return "## `\(topic.name)`\n\n" + kinds.map { "- `\($0)`" }.joined(separator: "\n")
+        }
+        try ReferencePage("notifications").expect(
+            """
+            # Kinds of notification
+
+            These are the values of a notification's `kind`, by [topic](../api/notifications.md#topics-and-channels).
+            Webhooks have their own event types, which `/docs` on any node describes.
+
+            \(sections.joined(separator: "\n\n"))
             """
         )
     }
