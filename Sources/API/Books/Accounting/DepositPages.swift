@@ -7,7 +7,8 @@ import APISiteServices
 struct DepositPages: OrganizerPageGroup {
     let lookup: OrganizerLookup
 
-    /// One page looks for cheques and cash among about this many offline gifts.
+    /// One page looks for cheques and cash among about this many offline gifts, and then offers to continue, because
+    /// the gifts that are in no deposit have no index.
     private static let examinedGifts = 1_500
 
     var routes: [PageRoute] {

@@ -119,7 +119,11 @@ enum TicketGuestSchemas {
     }
 
     @Sendable static func readFrame(_ body: inout Body) -> String {
-        body.required("image", .bytes(1...60_000, example: "/9j/4AAQ"), "A JPEG picture in base64 or base64url.")
+        body.required(
+            "image",
+            .bytes(1...60_000, example: "/9j/4AAQ"),
+            "A JPEG picture of at most 45 KB, in base64 or base64url."
+        )
     }
 
     struct Admission: Sendable {

@@ -24,8 +24,9 @@ public import KVStore
 /// A card donation first holds its transfers, and ``DonationPurpose`` later applies the payment gateway's decision.
 ///
 /// A donation writes both histories and its follow-up job, although each row costs processor time on every replica.
-/// Omitting the entry in the wallet's history gains nothing measurable. Only giving up receipts would gain much, so no
-/// record is dropped or merged for speed.
+/// Omitting the entry in the wallet's history gains nothing measurable. Receipts take about a quarter of a donation's
+/// processor time, but even writing only the two balances, the donation and the request lowers the p99 latency by only
+/// about a fifth. No record is therefore dropped or merged for speed.
 public struct Donations: Sendable {
     package let services: Services
     @Boxed package var payments: Payments?

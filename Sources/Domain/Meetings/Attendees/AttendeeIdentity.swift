@@ -5,7 +5,8 @@ import KVStore
 /// A user and the guest with their confirmed address are one attendee.
 ///
 /// The match is made when the user reads, so inviting an address does not reveal whether it has an account. Records are
-/// linked or merged only when that person answers "accepted" or "maybe".
+/// linked or merged only when that person answers "accepted" or "maybe". Otherwise anybody could invite an address and
+/// a username, and learn whether they belong to one person.
 extension RecordView {
     func confirmedAddress(of id: UserID) async throws(TransactionError) -> FoldedAddress? {
         try await user(id).flatMap { $0.isEmailConfirmed ? $0.address : nil }

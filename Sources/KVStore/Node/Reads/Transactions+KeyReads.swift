@@ -125,6 +125,8 @@ extension Transactions {
     }
 
     /// Divides the batches that are overdue. A key that waits for a stalled transaction must not hold up the others.
+    ///
+    /// A batch is overdue after half of `resendTicks`, which is 200 ms by default.
     func divideOverdueReads() {
         while let (batch, overdueTick) = keyReads.sent.first, overdueTick <= loop.ticks || batch.reads.isEmpty {
             keyReads.sent.removeFirst()
