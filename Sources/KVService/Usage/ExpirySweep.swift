@@ -2,8 +2,9 @@ import KVStore
 
 /// Removes the expiries whose keys were deleted or written again.
 ///
-/// A put with a TTL removes the expiry that it replaces, but other writes read nothing. A pass begins when those may have
-/// outdated an eighth of the expiries, so each such write pays for eight rows at most, beyond one page.
+/// A put with a TTL removes the expiry that it replaces, but other writes leave it, because a plain put reads nothing,
+/// and a deletion of 999 keys has no operations to spare. A pass begins when those writes may have outdated an eighth of
+/// the expiries, so each of them pays for eight rows at most, beyond one page.
 struct ExpirySweep {
     /// Nil between passes.
     var cursor: [UInt8]?

@@ -52,7 +52,8 @@ extension OrderEditor {
 
     /// Ends an ongoing order that its associate may no longer work on. Work that has started is stopped and billed. If
     /// an overdue step may hide work, a manager must state the minutes. The request is cancelled if the associate has
-    /// arrived and may have done the work. Otherwise it searches again.
+    /// arrived and may have done the work. Otherwise it searches again at once, because the client is probably still
+    /// waiting for help.
     static func withdraw(
         _ order: Order,
         by actor: UserID?,
