@@ -125,8 +125,8 @@ let systemLibraries: [Target] = [
     .binding("CSpawn"),
     .binding("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"),
     // SwiftPM compiles C targets in reverse alphabetical order. With these names, KVStore does not wait for BoringSSL.
-    .target(name: "CStoreChecksum", path: "Sources/Bindings/CStoreChecksum"),
-    .target(name: "CRocksChecks", dependencies: ["CRocksDB"], path: "Sources/Bindings/CRocksChecks"),
+    .target(name: "CStoreChecksum", path: "Sources/Adapters/Bindings/CStoreChecksum"),
+    .target(name: "CRocksChecks", dependencies: ["CRocksDB"], path: "Sources/Adapters/Bindings/CRocksChecks"),
 ]
 
 let store: [Target] = [
@@ -136,7 +136,7 @@ let store: [Target] = [
         "KVStore",
         ["CLZ4", "CPrefetch", "CRocksChecks", "CRocksDB", "CStoreChecksum", "GalaText", "Raft", .deque, .heap]
     ),
-    .module("GalaCertificates", in: "Sources/Certificates", ["GalaText", .asn1, .crypto, .x509]),
+    .module("GalaCertificates", in: "Sources/Shared/Certificates", ["GalaText", .asn1, .crypto, .x509]),
     .module(
         "GalaNode",
         in: "Sources/Node",
@@ -145,12 +145,12 @@ let store: [Target] = [
             .deque, .heap, .logging, .locks, .nio("Core"), .nio("Posix"), .nio("TLS"), .nioSSL,
         ]
     ),
-    .module("KVService", ["KVStore", .deque]),
+    .module("KVService", in: "Sources/KeyValueService/KVService", ["KVStore", .deque]),
     .module("Simulation", ["KVStore", "Raft", .heap]),
-    .module("BackupFormat", ["GalaText"]),
+    .module("BackupFormat", in: "Sources/Shared/BackupFormat", ["GalaText"]),
     .module(
         "GalaClient",
-        in: "Sources/Client",
+        in: "Sources/KeyValueService/Client",
         ["GalaText", .httpClient, .nio("Core"), .nio("HTTP1"), .nio("Posix"), .nioSSL]
     ),
 ]
@@ -159,12 +159,16 @@ let domain: [Target] = [
     .module("DomainCore", in: "Sources/Domain/Core", ["KVStore"]),
     .module("Domain", in: "Sources/Domain/AllCapabilities", ["DomainCore", "KVStore"] + capabilityModules),
     .module("IDGen", ["DomainCore", "KVStore"]),
-    .module("ChildProcesses", ["CSpawn"]),
-    .module("XMLReading", ["CLibXML"]),
-    .module("MailParsing", ["CGMime", "CLibXML", .nio("Posix")]),
-    .module("Outbound", ["CCurl", "DomainPayments", "KVStore", .crypto, .locks, .nio("Posix")]),
-    .module("PaymentSandbox", []),
-    .module("PDF", ["CPango", "DomainCalendar", "DomainCore", .locks, .nio("Posix")]),
+    .module("ChildProcesses", in: "Sources/Adapters/ChildProcesses", ["CSpawn"]),
+    .module("XMLReading", in: "Sources/Adapters/XMLReading", ["CLibXML"]),
+    .module("MailParsing", in: "Sources/Adapters/MailParsing", ["CGMime", "CLibXML", .nio("Posix")]),
+    .module(
+        "Outbound",
+        in: "Sources/Adapters/Outbound",
+        ["CCurl", "DomainPayments", "KVStore", .crypto, .locks, .nio("Posix")]
+    ),
+    .module("PaymentSandbox", in: "Sources/Adapters/PaymentSandbox", []),
+    .module("PDF", in: "Sources/Adapters/PDF", ["CPango", "DomainCalendar", "DomainCore", .locks, .nio("Posix")]),
 ]
 
 /// The web layer. Each feature has its routes, pages and templates, and names the features and capabilities below it.
@@ -210,6 +214,7 @@ let api: [Target] = [
     ),
     .module(
         "EtcdGateway",
+        in: "Sources/KeyValueService/EtcdGateway",
         ["APIStore", "GalaCertificates", .nioExtras("Extras"), .nioExtras("HTTPTypesHTTP1"), .nioHTTP2, .nioSSL]
     ),
     .plugin(name: "EmbedPageFiles", capability: .buildTool(), exclude: ["embed.sh"]),
@@ -219,7 +224,7 @@ let api: [Target] = [
 let programs: [Target] = [
     .module(
         "GalaServer",
-        in: "Sources/Server",
+        in: "Sources/Programs/Server",
         [
             "API", "BuildInfo", "EtcdGateway", "GalaNode", "IDGen", "MailParsing", "Outbound", "PaymentSandbox",
             .argumentParser, .unixSignals,
@@ -227,10 +232,12 @@ let programs: [Target] = [
     ),
     .module(
         "GalactlBackup",
+        in: "Sources/Programs/GalactlBackup",
         ["BackupFormat", "CCurl", "CLZ4", "DomainCore", "XMLReading", .argumentParser, .crypto]
     ),
     .module(
         "GalactlCommands",
+        in: "Sources/Programs/GalactlCommands",
         [
             "BuildInfo", "CSpawn", "ChildProcesses", "GalaCertificates", "GalaClient", "GalactlBackup", "Outbound",
             .httpClient, .nio("HTTP1"), .nioSSL,
@@ -239,8 +246,8 @@ let programs: [Target] = [
     .program("gala", ["GalaServer"]),
     .program("galactl", ["Domain", "GalactlCommands"]),
     .program("galasim", ["DomainSimulation", "HistoryFiles", "NamespaceSimulation", "Simulation", .argumentParser]),
-    .module("Programs", ["gala", "galactl"] + unusedProducts),
-    .module("BuildInfo", [], plugins: ["GenerateBuildInfo"]),
+    .module("Programs", in: "Sources/Programs/All", ["gala", "galactl"] + unusedProducts),
+    .module("BuildInfo", in: "Sources/Programs/BuildInfo", [], plugins: ["GenerateBuildInfo"]),
     .plugin(name: "GenerateBuildInfo", capability: .buildTool(), exclude: ["generate.sh"]),
 ]
 
@@ -513,7 +520,7 @@ extension Target {
     static func binding(_ name: String, pkgConfig: String? = nil, apt: String? = nil) -> Target {
         .systemLibrary(
             name: name,
-            path: "Sources/Bindings/\(name)",
+            path: "Sources/Adapters/Bindings/\(name)",
             pkgConfig: pkgConfig,
             providers: apt.map { [.apt([$0])] }
         )
@@ -566,6 +573,7 @@ extension Target {
         .executableTarget(
             name: name,
             dependencies: dependencies,
+            path: "Sources/Programs/\(name)",
             swiftSettings: Build.settings(for: name),
             linkerSettings: Build.linkerSettings
         )

@@ -15,8 +15,8 @@ bench-core: packages # benchmark the Raft core, the log, the engine and id gener
 
 bench-scans: packages # measure what the checks for damaged tables add to a scan
 	mkdir -p .build
-	clang++ -std=c++17 -O2 -I Sources/Bindings/CRocksChecks/include -o .build/scan-benchmark \
-		Benchmarks/Scans/scans.cpp Sources/Bindings/CRocksChecks/*.cpp -lrocksdb
+	clang++ -std=c++17 -O2 -I Sources/Adapters/Bindings/CRocksChecks/include -o .build/scan-benchmark \
+		Benchmarks/Scans/scans.cpp Sources/Adapters/Bindings/CRocksChecks/*.cpp -lrocksdb
 	.build/scan-benchmark "$$(mktemp -d)"
 
 bench-night: programs # measure 1,000 guests who give by card within a minute, with live totals and mailed receipts

@@ -34,7 +34,7 @@ def manifest() -> tuple[dict[str, str], dict[str, set[str]]]:
 
 def page() -> str:
     folders, dependencies = manifest()
-    bindings = {name for name, folder in folders.items() if folder.startswith("Sources/Bindings/")}
+    bindings = {name for name, folder in folders.items() if folder.startswith("Sources/Adapters/Bindings/")}
     purposes = tomllib.loads(Path(__file__).with_suffix(".toml").read_text())
     if mismatches := purposes.keys() ^ (folders.keys() - bindings):
         raise DeclarationError(f"Tests/Docs/targets.toml and Package.swift differ in {', '.join(sorted(mismatches))}")
@@ -58,7 +58,7 @@ def page() -> str:
     ]
     return f"""# Targets
 
-The targets of [Package.swift](../Package.swift) in `Sources/`. The bindings to C are in `Sources/Bindings`; a
+The targets of [Package.swift](../Package.swift) in `Sources/`. The bindings to C are in `Sources/Adapters/Bindings`; a
 target's row omits those that its dependencies already have. The domain also has generated lists of its
 [tables](Domain/key-space.md), [job kinds](Domain/job-kinds.md) and [extension points](Domain/extension-points.md).
 

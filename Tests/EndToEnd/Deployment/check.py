@@ -47,7 +47,7 @@ def words(name, separator):
 
 
 def known_settings():
-    text = (ROOT / "Sources/Server/Configuration/SettingName.swift").read_text()
+    text = (ROOT / "Sources/Programs/Server/Configuration/SettingName.swift").read_text()
     names = set(re.findall(r'case \w+ = "([a-zA-Z.]+)"', text))
     names |= set(re.findall(r"^ +case (\w+)$", text, re.MULTILINE))
     for file in (ROOT / "Sources/Domain").rglob("*.swift"):

@@ -23,7 +23,7 @@ def count(player, names):
 
 
 def keys(player):
-    """Yields all keys. Sources/BackupFormat/BackupRow.swift has the layout of a page."""
+    """Yields all keys. Sources/Shared/BackupFormat/BackupRow.swift has the layout of a page."""
     def get(path):
         headers = {"Authorization": "Bearer " + player.variables["root.token"]}
         return player.deployment.send(1, "GET", path, headers=headers).expect()
