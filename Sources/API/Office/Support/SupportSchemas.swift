@@ -43,7 +43,7 @@ package enum SupportSchemas {
     }
 
     private static func seenRequester(_ body: inout Body) -> SupportParty? {
-        let user = body.optional("seenRequesterId", .id(UserID.self), "For agents: the `requesterId` that they saw.")
+        let user = body.alternative("seenRequesterId", .id(UserID.self), "For agents: the `requesterId` that they saw.")
         let address = body.alternative(
             "seenRequesterAddress",
             .bytes(1...1_000, example: "ada@example.org"),
