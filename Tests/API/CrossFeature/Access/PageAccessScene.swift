@@ -22,27 +22,44 @@ struct PageAccessScene {
         func post(_ fields: [String: String], to address: String) async throws -> Browser.Window {
             var form = Browser.WebForm(head: "", body: "", on: address)
             form.fields = fields
-            return try await browser.send(form, ["token": token, "attempt": UUID().uuidString])
+            let hidden = ["token": token, "attempt": UUID().uuidString]
+            guard let file = fields["upload"] else { return try await browser.send(form, hidden) }
+            form.fields["upload"] = nil
+            return try await browser.send(form, hidden, file: Array(file.replacing("\\n", with: "\n").utf8))
         }
     }
 
     private let server: TestServer
     private let client: TestServer.Client
-    private var users: [String: TestUser] = [:]
-    private var people: [String: Person] = [:]
-    private var ids: [String: String]
+    private(set) var users: [String: TestUser] = [:]
+    var people: [String: Person] = [:]
+    var ids: [String: String] = [:]
     /// The stranger's own organization, event and meeting.
     private var strangersIDs: [String: String] = [:]
 
     init(_ server: TestServer, _ client: TestServer.Client) async throws {
+        try await self.init(withoutRecords: server, client)
+        try await addRecords()
+    }
+
+    init(withoutRecords server: TestServer, _ client: TestServer.Client) async throws {
         self.server = server
         self.client = client
         for name in ["owner", "stranger", "former", "staff", "colleague"] {
             users[name] = try await client.user("the" + name)
         }
+        for (name, user) in users { try await signIn(name, user.username, user.password) }
+        try await signIn("operator", "admin", "secret")
+        // The steps of a row may sign the visitor in, for example as a guest. They never use `nobody`.
+        for name in ["visitor", "nobody"] { people[name] = Person(name: name, browser: Browser(client.client)) }
+    }
+
+    mutating func addRecords() async throws {
         let owner = try require(users["owner"])
         ids = try await RouteAccessTests.resources(of: owner, client, isEventPersonal: false).ids
-        users["requester"] = try await client.again("requester", id: "")
+        let requester = try await client.again("requester", id: "")
+        users["requester"] = requester
+        try await signIn("requester", requester.username, requester.password)
         ids["sessions"] = try require(await server.tokens.caller(owner.accessToken)?.session).description
         ids["pages"] = "list"
         for (name, role) in [("former", "owner"), ("staff", "member"), ("colleague", "member")] {
@@ -54,9 +71,6 @@ struct PageAccessScene {
                 #"{"role": "\#(role)"}"#
             )
         }
-        for (name, user) in users { try await signIn(name, user.username, user.password) }
-        try await signIn("operator", "admin", "secret")
-        people["visitor"] = Person(name: "visitor", browser: Browser(client.client))
         try await send("owner", "DELETE", "/v1/organizations/{organization}/members/{id:former}")
         for (kind, more) in [
             ("organizations", ""), ("events", #", "currency": "USD""#),
@@ -147,7 +161,9 @@ struct PageAccessScene {
             forms += [form.fields] + buttons.map { form.fields.merging([String($0.1): String($0.2)]) { $1 } }
         }
         return (row.inputs.isEmpty ? [""] : row.inputs).flatMap { input in
-            let pairs = filled(input).split(separator: "&").map { $0.split(separator: "=", maxSplits: 1) }
+            let pairs = filled(input).split(separator: "&").map {
+                $0.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+            }
             return (forms + [[:]]).map { $0.merging(pairs.map { (String($0[0]), String($0[1])) }) { $1 } }
         }
     }

@@ -1,4 +1,5 @@
 import DomainHarness
+import HTTPTypes
 import TestAssertions
 import Testing
 
@@ -6,7 +7,8 @@ import Testing
 @testable import APIPageFramework
 @testable import APITestSupport
 
-/// Opens every page and sends every form as people who have no right to it. See ``PageMatrix``.
+/// Opens every page and sends every form as people who have no right to it. Each form must also succeed for its
+/// rightful user, because a form that fails for everybody proves nothing. See ``PageMatrix``.
 @Suite(.timeLimit(.minutes(30))) struct PageAccessTests {
     private static func server() async throws -> TestServer {
         try await TestServer(.unthrottled, sandbox: SandboxWorld(), hasMail: true)
@@ -19,7 +21,7 @@ import Testing
                 $0.map { "\($0) \(route.path)" }
             }
         }
-        let listed = try PageMatrix().rows.flatMap { row in row.methods.map { "\($0.uppercased()) \(row.path)" } }
+        let listed = try PageMatrix().rows.flatMap { row in row.methods.map { "\($0) \(row.path)" } }
         return Set(served).symmetricDifference(listed).sorted()
     }
 
@@ -35,12 +37,53 @@ import Testing
         let server = try await Self.server()
         try await server.test { client async throws in
             var scene = try await PageAccessScene(server, client)
+            var requests: [PageMatrix.Request] = []
             for line in try PageMatrix().lines {
                 switch line {
-                case .request(let request): try await scene.run(request)
+                case .request(let request):
+                    try await scene.run(request)
+                    requests.append(request)
+                case .row(let row) where row.site != nil: try await Self.checkOnOwnSite(row, after: requests)
                 case .row(let row): try await scene.check(row)
                 }
             }
+        }
+    }
+
+    private static func checkOnOwnSite(_ row: PageMatrix.Row, after requests: [PageMatrix.Request]) async throws {
+        try await WriteScene.run(mode: row.site == .live ? .live : .test) { writes in
+            var scene = try await PageAccessScene(withoutRecords: writes.site.server, writes.client)
+            if row.site != .empty {
+                try await scene.addRecords()
+                for request in requests { try await scene.run(request) }
+            }
+            do {
+                try await scene.prepare(row, with: writes)
+            } catch {
+                Issue.record(error, "The steps of \(row.path) fail")
+                return
+            }
+            try await scene.check(row)
+        }
+    }
+}
+
+extension PageMatrix.Row {
+    /// Nil if the row runs on the shared site. A row with steps cannot, because undoing their writes would not restore
+    /// the time, the sessions or the payment gateway.
+    fileprivate var site: PageMatrix.Site? {
+        for case .site(let site) in steps { return site }
+        return steps.contains { if case .success = $0 { false } else { true } } ? .own : nil
+    }
+
+    /// The person for whom the form must succeed, and what they send.
+    fileprivate var success: (user: String, row: Self) {
+        for case .success(let user, let row) in steps { return (user, row) }
+        return switch access {
+        case .public, .link: ("visitor", self)
+        case .users, .staff, .owner: ("owner", self)
+        case .admins, .operator: ("operator", self)
+        case .requester: ("requester", self)
         }
     }
 }
@@ -49,58 +92,68 @@ extension PageAccessScene {
     private typealias Row = PageMatrix.Row
 
     fileprivate func check(_ row: PageMatrix.Row) async throws {
-        let inputs = submissions(row)
+        let (name, form) = row.success
+        let rightful = try person(name)
+        let isRestricted = ![.public, .link, .users, .admins].contains(row.access)
+        var page: Browser.Window?
+        if row.hasPage, !row.isFeed, isRestricted || row.hasForm {
+            page = try await undoing { try await rightful.browser.open(filled(form.address)) }.page
+            if page?.status != 200 { Issue.record("GET \(row.path) fails for the \(name): \(page?.status ?? 0)") }
+        }
+        var inputs = row.hasForm ? submissions(form, on: page) : []
+        if form.hasPreview, let fields = inputs.first {
+            let preview = try await undoing { try await rightful.post(fields, to: filled(form.address)) }.page
+            inputs += submissions(form, on: preview)
+        }
+        try await expectRefusals(row, of: inputs)
+        if row.hasForm { try await expectSuccess(form, ofAny: inputs, as: rightful) }
+    }
+
+    /// - Parameter inputs: The submissions of the rightful user. The others send them too, and so fail only for lack of
+    ///   the right.
+    private func expectRefusals(_ row: Row, of inputs: [[String: String]]) async throws {
+        let listed = submissions(row)
         switch row.access {
         case .public:
-            try await expect("visitor", row, inputs, opens: !row.isFeed) { $0.status != 403 && $0.status < 500 }
+            try await expect("nobody", row, listed, opens: !row.isFeed) { $0.status != 403 && $0.status < 500 }
         case .link:
-            for name in ["visitor", "stranger"] {
-                try await expect(name, row, inputs) { row.path.contains("{") ? $0.status == 404 : $0.status < 500 }
+            for name in ["nobody", "stranger"] {
+                try await expect(name, row, listed) { row.path.contains("{") ? $0.status == 404 : $0.status < 500 }
             }
         case .users:
-            try await expect("visitor", row, inputs, Self.asksToSignIn)
+            try await expect("nobody", row, listed + inputs, Self.asksToSignIn)
             let namesRecord = !row.inputs.isEmpty || (!row.hasPage && row.path.contains("{"))
-            try await expect("stranger", row, namesRecord ? inputs : [], opens: !row.isFeed) {
+            try await expect("stranger", row, namesRecord ? listed : [], opens: !row.isFeed) {
                 $0.status < 500 && !$0.html.contains("theowner")
             }
         case .admins:
-            try await expect("visitor", row, inputs, Self.asksToSignIn)
+            try await expect("nobody", row, inputs, Self.asksToSignIn)
             try await expect("owner", row, inputs) { $0.status == 403 }
-        case .staff, .owner: try await checkRestricted(row, to: person("owner"))
-        case .requester, .operator: try await checkRestricted(row, to: person(row.access.rawValue))
+        case .staff, .owner, .requester, .operator:
+            try await expect("nobody", row, inputs, Self.asksToSignIn)
+            for name in ["stranger", "former"] + (row.access == .staff ? [] : ["staff"]) {
+                try await expect(name, row, inputs) { [403, 404].contains($0.status) }
+            }
+            guard let misplaced = misplaced(row) else { return }
+            try await expect("stranger", row, inputs, at: misplaced) { $0.status != 200 || $0.address != misplaced }
         }
     }
 
-    /// The rightful user makes the same requests, which shows that the others fail only for lack of the right.
-    private func checkRestricted(_ row: Row, to rightful: Person) async throws {
-        let address = filled(row.address)
-        var page: Browser.Window?
-        if row.hasPage, !row.isFeed {
-            page = try await undoing { try await rightful.browser.open(address) }.page
-            if page?.status != 200 {
-                Issue.record("GET \(row.path) fails for the \(rightful.name): \(page?.status ?? 0)")
-            }
-        }
-        var inputs = row.hasForm ? submissions(row, on: page) : []
-        if row.hasPreview, let fields = inputs.first {
-            inputs += try await submissions(row, on: undoing { try await rightful.post(fields, to: address) }.page)
-        }
-        try await expect("visitor", row, inputs, Self.asksToSignIn)
-        for name in ["stranger", "former"] + (row.access == .staff ? [] : ["staff"]) {
-            try await expect(name, row, inputs) { [403, 404].contains($0.status) }
-        }
-        if let misplaced = misplaced(row) {
-            try await expect("stranger", row, inputs, at: misplaced) { $0.status != 200 || $0.address != misplaced }
-        }
+    private func expectSuccess(_ row: Row, ofAny inputs: [[String: String]], as rightful: Person) async throws {
         var refusals: [String] = []
         for fields in inputs {
-            let (page, hasWritten) = try await undoing { try await rightful.post(fields, to: address) }
-            if row.methods.contains("POST") ? hasWritten && page.status == 200 : ![403, 404].contains(page.status) {
-                return
-            }
-            refusals.append("\(page.status) \(page.text.prefix(500))")
+            let (page, hasWritten) = try await undoing { try await rightful.post(fields, to: filled(row.address)) }
+            if page.status == 204 { return }
+            if page.status == 200, row.confirmation.map({ page.html.contains($0) }) ?? hasWritten { return }
+            refusals.append("\(page.status) at \(page.address), wrote: \(hasWritten), \(Self.content(of: page))")
         }
-        if row.hasForm { Issue.record("POST \(row.path) fails for the \(rightful.name): \(refusals)") }
+        Issue.record("POST \(row.path) fails for the \(rightful.name): \(refusals)")
+    }
+
+    /// Returns the beginning of a page's text, without its menus.
+    private static func content(of page: Browser.Window) -> Substring {
+        let main = page.html.firstRange(of: "<main").map { String(page.html[$0.lowerBound...]) } ?? page.html
+        return Browser.Window(address: page.address, status: page.status, headers: [:], html: main).text.prefix(500)
     }
 
     private static func asksToSignIn(_ page: Browser.Window) -> Bool {

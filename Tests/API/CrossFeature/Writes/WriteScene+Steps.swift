@@ -27,6 +27,7 @@ extension WriteScene {
         case "admin": try await makeAdmin(target)
         case "wait": backend.advance(by: .seconds(try require(Int(target))))
         case "link": result = try await token(inMailTo: target, after: body)
+        case "reject-mail": await site.rejectMail(to: target)
         case "text-code": result = .string(String(try await site.textMessages().last?.prefix(6) ?? ""))
         case "app-code": result = .string(try await site.server.code(target))
         case "dispute": result = .string(sandbox.dispute(sandbox.charges(at: now).last?.id ?? "", at: now) ?? "")

@@ -57,6 +57,12 @@ struct WriteStep: Sendable {
         return steps
     }
 
+    /// Parses a single line that is not part of a script.
+    init(line text: String, origin: String) {
+        var lines: ArraySlice = [Line(origin: origin, indent: 0, text: text)]
+        self.init(from: &lines)
+    }
+
     private init(from lines: inout ArraySlice<Line>) {
         let line = lines.removeFirst()
         let sides = line.text.components(separatedBy: " -> ")
