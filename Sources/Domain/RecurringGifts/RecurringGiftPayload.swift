@@ -2,7 +2,6 @@ package import DomainCore
 package import DomainDonations
 import DomainEvents
 package import DomainNotifications
-import KVStore
 
 /// One organization's shares of a recurring gift, for its webhooks.
 package struct RecurringGiftPayload: WebhookPayload, Equatable {
@@ -10,25 +9,32 @@ package struct RecurringGiftPayload: WebhookPayload, Equatable {
 
     package let id: RecurringGiftID
     package let donor: UserID
-    package fileprivate(set) var status: RecurringGift.Status
+    package internal(set) var status: RecurringGift.Status
     /// The name of the ``GiftInterval``.
     package let interval: String
-    package let allocations: [Gift.Allocation]
-    package let total: Money
+    package private(set) var allocations: [Gift.Allocation]
+    package private(set) var total: Money
     package var unknownFields = UnknownFields()
 
     package var subject: UInt64 { id.rawValue }
 
-    /// Returns nil unless the gift is running and has a share for one of the events.
-    fileprivate init?(_ recurring: RecurringGift?, to events: [Event]) {
+    /// Holds the shares of all organizations. Returns nil unless the gift is running.
+    init?(_ recurring: RecurringGift?) {
         guard let recurring, recurring.isRunning else { return nil }
-        allocations = recurring.gift.allocations.filter { share in events.contains { $0.id == share.event } }
-        if allocations.isEmpty { return nil }
         id = recurring.id
         donor = recurring.gift.donor
         status = recurring.status
         interval = recurring.interval.name
-        total = Money(allocations.reduce(0) { $0 + $1.amount }, recurring.gift.currency)
+        allocations = recurring.gift.allocations
+        total = recurring.gift.total
+    }
+
+    /// Returns only the shares for some events, or nil if there are none.
+    func part(for events: [Event]) -> Self? {
+        var part = self
+        part.allocations.removeAll { share in !events.contains { $0.id == share.event } }
+        part.total = Money(part.allocations.reduce(0) { $0 + $1.amount }, total.currency)
+        return part.allocations.isEmpty ? nil : part
     }
 
     package init(from reader: inout RecordReader) throws(RecordError) {
@@ -47,36 +53,5 @@ package struct RecurringGiftPayload: WebhookPayload, Equatable {
         writer.text(7, interval)
         writer.records(8, allocations.map { RecurringGift.Share($0) })
         writer.money(9, total)
-    }
-}
-
-extension Transaction {
-    /// Saves a recurring gift, and reports a change of its status or amounts to webhooks.
-    func update(_ gift: RecurringGift, replacing old: RecurringGift) async throws(TransactionError) {
-        try await save(gift, replacing: old)
-        try await publishChange(from: old, to: gift)
-    }
-
-    /// Reports the change to the webhooks of each receiving organization. An anonymous recurring gift is never
-    /// reported, because its id encodes the donor's home and would link its donations.
-    func publishChange(from old: RecurringGift?, to new: RecurringGift) async throws(TransactionError) {
-        guard !new.gift.isAnonymous, new.isRunning || old?.isRunning == true,
-            old?.status != new.status || old?.gift.allocations != new.gift.allocations
-        else { return }
-        // A change never adds an event. A new gift may name an unknown one, which its commit then refuses.
-        var causes: [Event] = []
-        for share in (old ?? new).gift.allocations {
-            if let cause = try await event(share.event) { causes.append(cause) }
-        }
-        for (organization, own) in Dictionary(grouping: causes, by: \.organizationID).sorted(by: { $0.key < $1.key }) {
-            let before = RecurringGiftPayload(old, to: own)
-            let after = RecurringGiftPayload(new, to: own)
-            if let after, after != before {
-                try await publish(before == nil ? .recurringStarted : .recurringUpdated, after, to: organization)
-            } else if after == nil, var last = before {
-                last.status = .ended
-                try await publish(.recurringEnded, last, to: organization)
-            }
-        }
     }
 }

@@ -42,8 +42,8 @@ extension RecurringGift: TableRecord {
 
     /// Lists the running gifts to an event in the order in which its organization sees them.
     ///
-    /// It also lists the gifts whose first payment is processing. The commit that settles a payment to many causes has no
-    /// room for another entry for each.
+    /// It also lists the gifts whose first payment is processing. The commit that settles a payment to many causes has
+    /// little room for another entry for each.
     static let byStart = TableIndex<RecurringGift>(
         .recurringGiftsByStart,
         "recurring-gifts-by-start",

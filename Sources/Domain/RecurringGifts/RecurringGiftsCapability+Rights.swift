@@ -10,6 +10,6 @@ extension RecurringGiftsCapability: RightsProvider {
 
     package static let unconditionalJobs: [JobKind] = [
         CardChangeJob.kind, GiftOfClosedCause.kind, GiftOfClosedCause.fanOut, CardDeletion.kind,
-        RecurringGiftNotification.kind,
+        RecurringGiftNotification.kind, RecurringGiftChanged.kind,
     ]
 }

@@ -56,7 +56,6 @@ import Testing
         try await expectEqual(platform.cards.breaches(), [])
     }
 
-    /// The commit that settles the first payment has ten operations for each cause.
     @Test func aCardGiftToManyCausesIsSettledAndOnlyThenListed() async throws {
         let database = platform.services.database
         try await Backfills(database, capabilities: Capabilities.all).complete()

@@ -15,7 +15,8 @@ public struct Gift: Hashable, Sendable {
     /// Set if the donor is a guest user.
     package var guest: GuestMark?
 
-    /// The maximum number of causes per donation. It keeps the commit well within a transaction's operation limit.
+    /// The maximum number of causes per donation. A payment's commits have up to eight operations for each cause, and
+    /// must fit into a transaction. Leave any further work for each cause to a job.
     public static let allocationsLimit = 100
     /// The maximum message length, in characters.
     public static let messageLimit = 500

@@ -109,15 +109,19 @@ extension Transaction {
 
     /// Publishes an event after the commit, in order with others about its subject. It costs one read, and writes
     /// nothing unless a webhook is subscribed.
+    ///
+    /// - Parameter time: When the event happened, or nil for now.
     package func publish(
         _ type: WebhookEvent,
         _ payload: some WebhookPayload,
-        to organization: OrganizationID
+        to organization: OrganizationID,
+        at time: Instant? = nil
     ) async throws(TransactionError) {
         let webhooks: [Stored<Webhook>] = try await allRecords(under: NotificationKeys.webhooks(of: organization))
         guard webhooks.contains(where: { $0.record.wants(type) }) else { return }
-        let job = WebhookDispatch(type, payload, to: organization, at: try await now())
-        try await schedule(job, inLine: job.subject, at: Home(of: organization), due: job.at)
+        let due = try await now()
+        let job = WebhookDispatch(type, payload, to: organization, at: time ?? due)
+        try await schedule(job, inLine: job.subject, at: Home(of: organization), due: due)
     }
 }
 

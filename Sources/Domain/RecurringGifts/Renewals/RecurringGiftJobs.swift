@@ -93,6 +93,7 @@ extension RecurringGifts {
                         ? .dead : .again(after: Self.retryDelay(job, run))
                 }
             ), CauseClosed.handler(), closedCauseHandler, notificationHandler, cardChangeHandler,
+            RecurringGiftChanged.handler,
         ]
     }
 
