@@ -8,6 +8,7 @@ import Testing
 @testable import DomainCore
 @testable import DomainDonations
 @testable import DomainNotifications
+@testable import DomainPayments
 @testable import DomainRecurringGifts
 
 /// Named gifts to the most causes that are allowed, each of another organization with a webhook, and with all indexes
@@ -54,6 +55,28 @@ import Testing
         try await platform.gifts.end(platform.gift(made).id, by: TestDomain.donor)
         try await platform.runJobs()
         try await expectLastMessage(.recurringEnded)
+    }
+
+    @Test(arguments: [nil, "tok_ok"]) func aRefundThatIsTooLargeAsksForParts(card: String?) async throws {
+        let gift = try await card == nil ? platform.money.give(shares, key: "g") : platform.cards.give(shares, key: "g")
+        func refund(_ parts: some Sequence<(EventID, Int64)>, key: String) async throws {
+            let admin = TestDomain.organizer
+            _ = try await platform.cards.refunds.refund(
+                DonationID(gift.ids[0]),
+                parts.map { Gift.Allocation(event: $0.0, amount: $0.1) },
+                reason: nil,
+                by: admin,
+                isPrivileged: true,
+                once: TestDomain.key(key, admin, route: "POST refunds")
+            ) { _ in RecordedResponse(status: 201, content: []) }
+        }
+        let error = await expectThrows(DomainError.self) { try await refund(shares, key: "all") }
+        expectContains("\(String(describing: error))", "several parts")
+        try await refund(shares.prefix(50), key: "first")
+        try await refund(shares.suffix(50), key: "second")
+        try await platform.runJobs()
+        for (cause, _) in shares { try await expectEqual(platform.cards.raised(by: cause), 0) }
+        try await expectEqual(platform.cards.breaches(), [])
     }
 
     @Test func aChargebackPausesARecurringGift() async throws {

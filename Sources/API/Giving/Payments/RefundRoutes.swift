@@ -132,7 +132,8 @@ package struct RefundRoutes: PlatformRouteGroup {
                 parts: body.optional(
                     "allocations",
                     .list(of: part, 1...Gift.allocationsLimit, unit: "events"),
-                    "The amount that each event refunds. Defaults to the entire remainder."
+                    "The amount that each event refunds. Defaults to the entire remainder. A refund from more than 50 "
+                        + "events may be refused as too large: send it in parts."
                 ),
                 reason: body.optional("reason", .text(1...500, lines: true))
             )

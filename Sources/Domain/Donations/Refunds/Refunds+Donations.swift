@@ -145,10 +145,17 @@ extension Refunds {
             reason: reason,
             isAnonymous: donation.isAnonymous
         )
-        return try await give(order, once: key) { _, txn in
-            try await txn.refund(shares, ofDonationAt: DonationKeys.donation(donation.id, of: donation.donor), services)
-        } answer: { refund, _ in
-            answer(refund)
+        let donationKey = DonationKeys.donation(donation.id, of: donation.donor)
+        do {
+            return try await give(order, once: key) { _, txn in
+                try await txn.refund(shares, ofDonationAt: donationKey, services)
+            } answer: { refund, _ in
+                answer(refund)
+            }
+        } catch TransactionError.invalid(let error) where error.field == "operations" {
+            // Each event's organization adds its own operations, so only the commit knows whether all shares fit.
+            let rule = "must name fewer events: refund this donation in several parts of at most 50 events"
+            throw DomainError.invalid("/allocations", "out-of-range", rule)
         }
     }
 }
