@@ -13,7 +13,7 @@ CHECK = re.compile(r'\b(SetupCheck|ReadinessCheck|PeriodicWork|check)\(\s*"([a-z
 def main() -> int:
     declared = set(re.findall(r'"([a-z-]+)"', CATALOG.read_text()))
     missing = 0
-    for path in sorted([*SOURCES.glob("API/**/*.swift"), *SOURCES.glob("Server/**/*.swift")]):
+    for path in sorted([*SOURCES.glob("API/**/*.swift"), *SOURCES.glob("Programs/Server/**/*.swift")]):
         text = path.read_text()
         if not any(name in text for name in ("SetupCheck", "ReadinessCheck", "PeriodicWork")):
             continue

@@ -15,7 +15,7 @@ from pathlib import Path
 
 PAGES = Path(__file__).resolve().parents[2] / "Sources/API"
 COPIES = PAGES / "PageFramework/Languages/ServiceMessages+Texts.swift"
-MESSAGE_SOURCES = {"API", "Domain", "Outbound", "PaymentSandbox"}
+MESSAGE_SOURCES = ("API/", "Domain/", "Adapters/Outbound/", "Adapters/PaymentSandbox/")
 INTERPOLATION = r"\\\((?:[^()\n]|\((?:[^()\n]|\([^()\n]*\))*\))*\)"
 LITERAL = re.compile(rf'"((?:{INTERPOLATION}|\\[^(\n]|[^"\\\n])*)"')
 PLURAL_RULES = {"de": "n != 1", "es": "n != 1", "fr": "n > 1"}
@@ -156,7 +156,7 @@ def service_sentences() -> list[str]:
     """Returns the string literals of rules and services as sentences, with concatenations joined."""
     sentences = []
     for path in sorted(PAGES.parent.rglob("*.swift")):
-        if path == COPIES or path.relative_to(PAGES.parent).parts[0] not in MESSAGE_SOURCES:
+        if path == COPIES or not str(path.relative_to(PAGES.parent)).startswith(MESSAGE_SOURCES):
             continue
         source = re.sub(r'"\s*\+\s*"', "", path.read_text())
         for literal in LITERAL.findall(source):
