@@ -189,7 +189,8 @@ def patched(root, patch):
 def target_folder(path):
     """The folder of the target that a source file belongs to. Some folders hold one target per subfolder."""
     parts = path.split("/")
-    return "/".join(parts[: 3 if parts[1] in ("Domain", "API") else 2])
+    groups = ("Adapters", "API", "Domain", "KeyValueService", "Programs", "Shared")
+    return "/".join(parts[: 3 if parts[1] in groups else 2])
 
 
 def combine(root, patches):

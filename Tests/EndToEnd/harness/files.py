@@ -42,7 +42,7 @@ def manual(heading, replacements=None, prefixes=("galactl ", "mkdir ", "cd ", "(
     candidates = [*(ROOT / "docs/operating").glob("*.md"), ROOT / "CHANGELOG.md"]
     pages = [page for page in candidates if pattern.search(page.read_text())]
     if len(pages) != 1:
-        raise Failed(f"the changelog or one page of docs/operating must have the heading {heading!r}, but {len(pages)} do")
+        raise Failed(f"{len(pages)} pages of docs/operating and the changelog have the heading {heading!r}, not one")
     document = pages[0].relative_to(ROOT)
     parts = pattern.split(pages[0].read_text())
     blocks = re.findall(r"```\n(.*?)```", re.split(r"\n#+ ", parts[1])[0], re.DOTALL)
