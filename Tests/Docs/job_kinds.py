@@ -18,8 +18,8 @@ def page(sources: list[Source]) -> str:
     rows = sorted(row for source in sources for row in kinds(source))
     return f"""# Job kinds
 
-[`galactl jobs`](../../docs/operating/everyday-tasks.md#jobs) shows these names. The numbers are stored, so they never change
-and are never reused.
+[`galactl jobs`](../../docs/operating/everyday-tasks.md#jobs) shows these names. The numbers are stored, so they
+never change and are never reused.
 
 {table(["number", "kind", "capability", "description"], rows)}
 """
