@@ -36,7 +36,11 @@ extension CharityYear {
             }
             return sheet(["id", "event", "kind", "source", "donor"], ["amount", "returned", "net"], rows)
         case .sales:
-            let sold = tickets.map { ($0.date, [causes[$0.cause].name, "tickets", $0.type], [$0.gross, 0]) }
+            // The money of a sale that follows an early closing is in a row of the books, which has no type.
+            let sold = model.income.filter { $0.line.kind == "tickets" }.map { line, item, _ in
+                let type = line.bookedOn == line.date ? item.type : ""
+                return (line.bookedOn, [causes[item.cause].name, "tickets", type], [item.gross, 0])
+            }
             let returned = returns.filter(\.item.isTicket).map { line, item, _ in
                 (line.bookedOn, [causes[item.cause].name, line.kind, ""], [0, line.returned])
             }
@@ -130,6 +134,7 @@ extension CharityYear {
             [[sum("donations", 0), sum("donations", 1) + sum("sales", 1), sum("refunds", 0), sum("own statement", 0)]],
             [[-change(of: ["gifts"]), returned, returned, change(of: YearModel.assets)]]
         )
+        expect("ticket sales and books from \(month.lowerBound)", [[sum("sales", 0)]], [[-change(of: ["tickets"])]])
     }
 
     /// Adds up the rows that differ only in their amounts. The model keeps a line and its reversal where Gala has
