@@ -65,6 +65,26 @@ import Testing
         }
     }
 
+    @Test func aHostIsToldThatARefundedTableCannotBeChangedOrSent() async throws {
+        try await DinnerScene.run { scene in
+            let party = try await scene.buy(scene.table, as: scene.base.visit())
+            let browser = Browser(scene.base.client.client)
+            _ = try await browser.open("/guest/open?token=" + scene.base.link(to: party.id))
+            let page = "/reservations/\(party.id)/guests"
+            let pat = ["guest2-first": "Pat", "guest2-email": "pat@example.org"]
+            let saved = try await browser.send(browser.open(page).form(), pat)
+            expectContains(saved.text, "Your guests are saved.")
+            let form = try await browser.open(page).form()
+            try await scene.must(.post, party.path + "/refunds", "{}")
+            let named = try await browser.send(form, ["guest3-last": "Quinn"])
+            expectEqual(named.status, 409)
+            expectContains(named.text, "a ticket that you changed is no longer valid")
+            let sent = try await browser.send(form, ["resend": party.tickets[1]])
+            expectEqual(sent.status, 409)
+            expectContains(sent.text, "you can no longer send this ticket")
+        }
+    }
+
     @Test func theSizeOfATableCannotChange() async throws {
         try await DinnerScene.run { scene in
             let path = scene.event + "/ticket-types/\(scene.table)"

@@ -106,6 +106,21 @@ struct TableGuestPages: SimplePageGroup {
         let rows = zip(Self.keys(of: places, sale), places).filter { call.form.isTicked("guest\($0.0)-shown") }
             .map { (key: $0, ticket: $1.ticket, guestNumber: $1.guestNumber) }
         let shown = Set(rows.map(\.ticket))
+        // A ticket that has ended or is suspended has no row, so its edits would be lost without a message.
+        let gone = sale.tickets.indices.filter { !shown.contains(sale.tickets[$0]) }.map { "guest\($0 + 1)-" }
+            .filter { call.form.isTicked($0 + "shown") }
+        let edited = call.form.changedNames.filter { !$0.hasSuffix("-shown") }
+        if edited.contains(where: { name in gone.contains { name.hasPrefix($0) } }) {
+            let notice = tr("Nothing is saved, because a ticket that you changed is no longer valid.")
+            throw FormRejection(form: call.form.renewed().withNotice(notice), status: 409)
+        }
+        // The service skips a ticket that it cannot send, and reports no error.
+        if let ticket = call.form.text("resend").flatMap({ TicketID($0) }),
+            !places.contains(where: { $0.ticket == ticket && $0.isChangeable && $0.entry != nil })
+        {
+            let notice = tr("Nothing is saved or sent, because you can no longer send this ticket.")
+            throw FormRejection(form: call.form.renewed().withNotice(notice), status: 409)
+        }
         let stored: PageCall.StoredFields = { form in
             let current = try await guests.hosted(id, by: call.user()).filter { shown.contains($0.ticket) }
             Self.suggest(current, of: sale, questions, in: &form)
