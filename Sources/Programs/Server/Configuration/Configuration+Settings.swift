@@ -131,7 +131,7 @@ struct SettingsValidator {
         let text = required(name)
         guard !text.isEmpty else { return nil }
         guard let address = HostAndPort(text) else {
-            reject(name, "must be HOST:PORT (put an IPv6 address in brackets)")
+            reject(name, "must be HOST:PORT, with a port from 1 to 65535 (put an IPv6 address in brackets)")
             return nil
         }
         return address
@@ -186,7 +186,10 @@ struct SettingsValidator {
     /// that all nodes can share it.
     mutating func peers(self node: UInt64) -> [UInt64: HostAndPort] {
         guard let peers = byNode(.clusterPeers, { HostAndPort($0) }) else {
-            reject(.clusterPeers, "must map node IDs to HOST:PORT, as in 2=127.0.0.1:7102,3=127.0.0.1:7103")
+            reject(
+                .clusterPeers,
+                "must map node IDs to HOST:PORT, with a port from 1 to 65535, as in 2=127.0.0.1:7102,3=127.0.0.1:7103"
+            )
             return [:]
         }
         if peers.keys.count(where: { $0 != node }) >= Topology.maxNodes {

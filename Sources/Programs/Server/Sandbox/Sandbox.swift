@@ -196,7 +196,9 @@ struct Sandbox: AsyncParsableCommand {
     /// Parses a listen address. It must be loopback, because any client can read all mail.
     static func address(_ text: String, _ option: String) throws -> HostAndPort {
         guard let address = HostAndPort(text) else {
-            throw ValidationError("\(option) must be HOST:PORT (put an IPv6 address in brackets)")
+            throw ValidationError(
+                "\(option) must be HOST:PORT, with a port from 1 to 65535 (put an IPv6 address in brackets)"
+            )
         }
         guard address.isLoopback else {
             throw ValidationError("\(option) must be a loopback address: the sandbox outbox has no authentication")
