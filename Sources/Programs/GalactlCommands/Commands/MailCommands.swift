@@ -119,9 +119,9 @@ struct MailClearBounce: AsyncParsableCommand {
             _ = try await connection.withCluster {
                 try await $0.request(.POST, "/v1/mail/clear-bounce", headers: headers, body: body)
             }
-            return try Done(done: "\(user) is not marked as bounced").write(connection.output)
+            return try Done(done: "cleared any bounce mark of \(user)").write(connection.output)
         }
         let found = try await connection.withCluster { try await $0.request(.DELETE, "bounce", ofUser: user) }
-        try Done(done: "\(found.username) (id \(found.id)) is not marked as bounced").write(connection.output)
+        try Done(done: "cleared any bounce mark of \(found.username) (id \(found.id))").write(connection.output)
     }
 }
