@@ -45,11 +45,10 @@ package struct QueryResult: Sendable {
 
 /// Runs queries over an organization's data. It changes none of that data.
 ///
-/// Tables are computed from the records that exist, so a donation writes nothing for queries, and older data needs no
-/// backfill. A query reads only the period that its filter allows (``PeriodFinder``): offline gifts come from the index
-/// by day, and other records from a range of ids (``IDWindow``). A card gift that was settled days after its charge is
-/// found only once the settlement's job has indexed it. No index has the event of an order, or the days of offline
-/// payments for tickets, so a query reads all of those payments.
+/// Tables are computed from the records that exist, so a donation writes nothing for queries. A query reads only the
+/// period that its filter allows (``PeriodFinder``): offline payments come from indexes by day, and other records from
+/// a range of ids (``IDWindow``). A card gift that was settled days after its charge is found only once the
+/// settlement's job has indexed it.
 package struct Queries: Sendable {
     /// The time limit of a query whose caller waits for the result.
     package static let interactiveTimeout = Duration.seconds(5)
@@ -70,6 +69,22 @@ package struct Queries: Sendable {
         self.organizers = organizers
         self.receipts = receipts
         self.books = books
+    }
+
+    /// Returns the snapshot at which to start a new run: `snapshot`, or a later one if the plan reads the books and
+    /// entries were waiting for them. The caller must have checked who may read the organization's data.
+    package func snapshot(
+        for plan: QueryPlan,
+        of organization: OrganizationID,
+        after snapshot: Snapshot
+    ) async throws -> Snapshot {
+        guard plan.table == .books, let books else { return snapshot }
+        return try await books.bookWaitingEntries(
+            of: organization,
+            through: nil,
+            after: snapshot,
+            in: services.database
+        )
     }
 
     /// Starts or resumes a run. The caller must have checked who may read the organization's data, and the scope
@@ -122,11 +137,12 @@ package struct Queries: Sendable {
         let plan = try QueryPlan(query)
         try admission.enter(user)
         defer { admission.leave(user) }
-        let snapshot = try await services.database.snapshot()
-        let deadline = max(services.now, snapshot.timestamp.instant).advanced(by: Self.interactiveTimeout)
+        var snapshot = try await services.database.snapshot()
         guard try await organizers.mayOrganize(user, for: scope.organization, in: snapshot) else {
             throw DomainError.forbidden
         }
+        snapshot = try await self.snapshot(for: plan, of: scope.organization, after: snapshot)
+        let deadline = max(services.now, snapshot.timestamp.instant).advanced(by: Self.interactiveTimeout)
         var scope = scope
         if scope.timeZone == nil { scope.timeZone = try await snapshot.bookZone(of: scope.organization).name }
         var run = try start(plan, scope, in: snapshot, limits: .interactive)

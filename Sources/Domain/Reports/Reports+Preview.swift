@@ -31,10 +31,11 @@ extension Reports {
         _ limit: Int,
         _ user: UserID
     ) async throws -> ReportPreview {
-        let snapshot = try await services.database.snapshot()
-        let deadline = max(services.now, snapshot.timestamp.instant).advanced(by: Queries.interactiveTimeout)
+        var snapshot = try await services.database.snapshot()
         try await access.requireOrganizer(user, of: scope.organization, in: snapshot)
         let plan = try QueryPlan(query)
+        snapshot = try await queries.snapshot(for: plan, of: scope.organization, after: snapshot)
+        let deadline = max(services.now, snapshot.timestamp.instant).advanced(by: Queries.interactiveTimeout)
         var limits = QueryLimits.interactive
         limits.rows = QueryLimits.report.rows
         var run = try queries.start(plan, scope, in: snapshot, limits: limits)

@@ -39,7 +39,7 @@ struct QueryRoutes: PlatformRouteGroup {
                 .runQuery,
                 "Runs a query and returns its rows. For the organization's managers and owners.",
                 details: """
-                    Reads one snapshot and changes nothing, so a repeated request runs again. The limits are 1,000 \
+                    Reads one snapshot and stores no result, so a repeated request runs again. The limits are 1,000 \
                     rows, 50,000 groups (10,000 with many columns), 10,000 sorted rows, and 5 seconds. Results are \
                     never truncated: create a report for larger ones.
                     """,

@@ -28,9 +28,11 @@ struct QueryExcerpt: Sendable {
             1,
             rest.prefix { $0.properties.isAlphabetic || "0123456789_:".unicodeScalars.contains($0) }.count
         )
-        before = String(String.UnicodeScalarView(line.prefix(mistake.column - 1).suffix(Self.context)))
+        let start = line.prefix(mistake.column - 1)
+        let end = rest.dropFirst(length)
+        before = (start.count > Self.context ? "…" : "") + String(String.UnicodeScalarView(start.suffix(Self.context)))
         wrong = rest.isEmpty ? "\u{A0}" : String(String.UnicodeScalarView(rest.prefix(length)))
-        after = String(String.UnicodeScalarView(rest.dropFirst(length).prefix(Self.context)))
+        after = String(String.UnicodeScalarView(end.prefix(Self.context))) + (end.count > Self.context ? "…" : "")
     }
 }
 

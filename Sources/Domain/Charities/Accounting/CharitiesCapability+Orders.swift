@@ -38,26 +38,36 @@ extension CharitiesCapability {
         }
         try await book.save()
     }
-}
 
-extension Books {
-    /// Books the waiting movements of orders, and then returns a snapshot. The books thus do not depend on a
-    /// reconciliation, which needs a gateway.
-    ///
-    /// - Parameter lastDay: The last day that the caller reads, if known. If that day is closed, nothing is booked.
-    func currentSnapshot(through lastDay: CalendarDate?) async throws -> Snapshot {
-        var snapshot = try await snapshot()
+    package static func bookWaitingEntries(
+        of organization: OrganizationID,
+        through lastDay: CalendarDate?,
+        after snapshot: Snapshot,
+        in database: Database
+    ) async throws -> Snapshot {
+        var snapshot = snapshot
         while try await snapshot.siteCharity() == organization {
             let (batch, hasMore) = try await snapshot.unbookedOrderMovements()
             if batch.isEmpty { break }
             if let lastDay, let closed = try await snapshot.lastClosedDay(of: organization), lastDay <= closed { break }
-            _ = try await services.database.transact {
-                try await CharitiesCapability.book(orders: batch, for: organization, in: $0)
-            }
-            snapshot = try await self.snapshot()
+            _ = try await database.transact { try await book(orders: batch, for: organization, in: $0) }
+            snapshot = try await database.snapshot()
             if !hasMore { break }
         }
         return snapshot
+    }
+}
+
+extension Books {
+    /// Checks the user's right, and returns a snapshot in which the waiting movements of orders are booked.
+    func currentSnapshot(through lastDay: CalendarDate?) async throws -> Snapshot {
+        let snapshot = try await snapshot()
+        return try await CharitiesCapability.bookWaitingEntries(
+            of: organization,
+            through: lastDay,
+            after: snapshot,
+            in: services.database
+        )
     }
 }
 

@@ -5,6 +5,17 @@ package import KVStore
 
 /// The capability that keeps the books. Queries read them through it, and so cannot disagree with them.
 package protocol BookProvider: Capability {
+    /// Books the movements of orders that wait at a snapshot, and returns a snapshot that has them. Call it before you
+    /// choose the snapshot at which to read the books. Checks no permission.
+    ///
+    /// - Parameter lastDay: The last day that the caller reads, if known. If that day is closed, nothing is booked.
+    static func bookWaitingEntries(
+        of organization: OrganizationID,
+        through lastDay: CalendarDate?,
+        after snapshot: Snapshot,
+        in database: Database
+    ) async throws -> Snapshot
+
     /// Checks no permission.
     ///
     /// - Parameter database: Receives sums that save later readers work. No result depends on these writes.

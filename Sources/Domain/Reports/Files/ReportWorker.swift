@@ -47,12 +47,23 @@ struct ReportWorker {
     /// - Throws: If the store is unavailable. The job is then repeated, and the lease runs out if it was taken.
     mutating func run() async throws -> CallResult {
         let suspended = await reports.suspended.take(for: slice, at: now)
+        if suspended == nil { try await updateBooks() }
         guard let report = try await takeLease() else { return .done }
         do {
             return try await runOrRecover(report, suspended?.at == report.at ? suspended : nil)
         } catch is Superseded {
             return .done
         }
+    }
+
+    /// Books the waiting entries before the lease fixes a report's snapshot.
+    private func updateBooks() async throws {
+        let snapshot = try await reports.services.database.snapshot()
+        // An invalid query fails later, with the report.
+        guard let report = try await slice.current(in: snapshot), report.at == nil,
+            let plan = try? report.content.plan()
+        else { return }
+        _ = try await reports.queries.snapshot(for: plan, of: report.organization, after: snapshot)
     }
 
     private func takeLease() async throws -> Report? {

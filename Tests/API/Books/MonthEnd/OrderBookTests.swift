@@ -51,6 +51,25 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true]) func aQueryHasTheOrdersThatNobodyHasBookedYet(isReport: Bool) async throws {
+        try await SellerScene.run { scene in
+            try await scene.treasurer.ownSite()
+            try await scene.sell()
+            let query = "select sum(net) from books where currency = 'USD' and kind = 'order' and asset = 'online'"
+            let treasurer = scene.treasurer
+            let members = #""organizationId": "\#(treasurer.organization)", "query": "\#(query)""#
+            let result: APIResponse
+            if isReport {
+                let report = try await treasurer.create("/v1/reports", #"{\#(members), "format": "json"}"#)
+                try await treasurer.runDelayedJobs()
+                result = try await treasurer.client.send(.get, "/v1/reports/\(report)/file", as: treasurer.owner)
+            } else {
+                result = try await treasurer.post("/v1/queries", "{\(members)}")
+            }
+            expectEqual(result.json["rows"].array?.first?.array?.first?.int, 12_000, "\(result.text)")
+        }
+    }
+
     @Test func tipsDiscountsRefundsAndChargebacksAreBooked() async throws {
         try await SellerScene.run { scene in
             try await scene.treasurer.ownSite()
