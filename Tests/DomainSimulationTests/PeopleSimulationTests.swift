@@ -13,6 +13,6 @@ import Testing
             "chargebacks of strangers", "moderation steps", "cancellations after an approval",
             "disputes after an approval",
         ]
-        runner.run(seeds: 1...6, seconds: 5, covering: required)
+        runner.run(seeds: 1...30, atLeast: 6, seconds: 5, covering: required)
     }
 }
