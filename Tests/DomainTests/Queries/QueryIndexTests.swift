@@ -81,7 +81,7 @@ import Testing
         let listed = Table.extended(414).rows(ownedBy: OrganizationID.personal(world.owner))
         let first = try await require(world.database.snapshot().scan(listed.range, limit: 1).entries.first)
         _ = try await world.database.transact { $0.delete(first.key) }
-        try await expectEqual(world.breaches(), ["a chargeback of order \(orders[50].id) is not listed"])
+        try await expectEqual(world.breaches(), ["order-chargeback"])
     }
 
     @Test func aPageOrAPeriodReadsOnlyItsRecurringGifts() async throws {
