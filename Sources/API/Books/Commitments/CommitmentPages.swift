@@ -337,7 +337,13 @@ struct CommitmentPages: PageGroup {
 
     private static func payment(_ form: inout Form, of found: CommitmentStatement) -> Commitments.OfflinePayment {
         let chosen = found.lines.filter { [form] in form.isTicked("commitment-\($0.commitment.id)") }
-        if chosen.isEmpty { form.refuse("commitments", "What it pays", "Please tick at least one.") }
+        let hasUndone = found.own.commitments.contains { $0.status == .undone && form.isTicked("commitment-\($0.id)") }
+        if hasUndone {
+            let advice = "A promise that you ticked has been undone meanwhile. Please check the ticks and the amount."
+            form.refuse("commitments", "What it pays", advice)
+        } else if chosen.isEmpty {
+            form.refuse("commitments", "What it pays", "Please tick at least one.")
+        }
         var payment = Commitments.OfflinePayment(
             for: chosen.map(\.commitment.id),
             method: form.required("method", "Payment method", .choice(OfflineGift.Method.self)),

@@ -71,6 +71,26 @@ import Testing
         }
     }
 
+    @Test func aPaymentForAPromiseThatWasUndoneMeanwhileIsRefused() async throws {
+        try await TreasurerScene.run { scene in
+            let event = "/v1/events/\(scene.event)"
+            let paddle = event + "/parties/\(try await order(scene))/paddle"
+            _ = try await scene.client.send(.put, paddle, as: scene.tess, body: #"{"paddle": 7}"#)
+            let kept = try await scene.post(event + "/commitments", #"{"paddle": 7, "amount": 500}"#).json
+            let undone = try await scene.create(event + "/commitments", #"{"paddle": 7, "amount": 300}"#)
+            let browser = try await scene.browser()
+            var form = try await browser.open("/organize/\(scene.event)/commitments/\(kept["promiserId"].plain)").form()
+            form.fields["writeOff"] = nil
+            form.fields.merge([
+                "commitment-\(kept["id"].plain)": "yes", "commitment-\(undone)": "yes", "name": "Grace Hopper",
+                "method": "cash", "date": "2031-03-10",
+            ]) { $1 }
+            try await scene.create(event + "/commitments/\(undone)/undo")
+            try await browser.send(form).text.expect(has: "has been undone meanwhile")
+            try await expectEqual(scene.items("/gifts").count, 0)
+        }
+    }
+
     @Test func theDefaultCauseIsARunningOne() async throws {
         try await TreasurerScene.run { scene in
             try await scene.create("/v1/events/\(scene.cause("Dinner"))/close")
