@@ -1,8 +1,8 @@
 import BackupFormat
-import GalaText
 import Domain
 import FoundationEssentials
 import FuzzSupport
+import GalaText
 
 /// The records of all declared tables. The first two bytes select the table.
 enum FuzzRecords: FuzzTarget {
