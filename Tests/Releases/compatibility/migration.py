@@ -16,6 +16,8 @@ COMMAND = "galactl upgrade finalize"
 REFUSED = (("GET", "/v1/events"), ("GET", "/"), ("GET", "/v1/kv/key"), ("POST", "/v1/verify"))
 # A node logs this only if it has found the migration incomplete.
 COMPLETION = "All migrations are complete."
+# The migration consists of the backfills up to this level. Later ones run while the nodes serve.
+MIGRATED_LEVEL = 8
 KILLS = 3
 # The share of the work before which they fall. The rest leaves time to send the last one.
 LAST_KILL = 0.6
@@ -149,12 +151,13 @@ class Kills:
         self.cluster.start(probe="/livez")
 
     def backfills(self):
-        """Returns the percentage of each, or None if no node knows them now."""
+        """Returns the percentage of each that the migration runs, or None if no node knows them now."""
         for node in self.cluster:
             with contextlib.suppress(OSError):
                 response = self.operator.send(node, "GET", "/v1/cluster/backfills", timeout=2)
                 if response.status == 200:
-                    return {each["name"]: each["percent"] for each in response.json["items"]}
+                    items = response.json["items"]
+                    return {each["name"]: each["percent"] for each in items if each["level"] <= MIGRATED_LEVEL}
         return None
 
     def pending_backfills(self):
