@@ -22,8 +22,21 @@ package enum DonorKeys {
 
     /// The part of an event's index that lists the gifts of some days since 1970.
     package static func gifts(to event: EventID, of organization: OrganizationID, days: ClosedRange<Int>) -> KeyRange {
-        let list = gifts(to: event, of: organization)
-        return KeyRange(
+        range(of: days, in: gifts(to: event, of: organization))
+    }
+
+    /// The part of ``OfflineGift/byReturn`` that lists an event's refunds and bounces of some days since 1970.
+    package static func returns(at event: EventID, of organization: OrganizationID, days: ClosedRange<Int>) -> KeyRange
+    {
+        range(of: days, in: returns(at: event, of: organization))
+    }
+
+    private static func returns(at event: EventID, of organization: OrganizationID) -> DomainKey {
+        rows(.offlineGiftIndexes, of: organization).appending(byte: 2).appending(event)
+    }
+
+    private static func range(of days: ClosedRange<Int>, in list: DomainKey) -> KeyRange {
+        KeyRange(
             list.appendingNewestFirst(UInt64(days.upperBound)).bytes,
             list.appendingNewestFirst(UInt64(days.lowerBound)).range.upper
         )
@@ -34,18 +47,23 @@ package enum DonorKeys {
     }
 
     static func eventEntry(_ gift: OfflineGift) -> DomainKey {
-        entry(gift, in: gifts(to: gift.event, of: gift.organization))
+        entry(gift, on: gift.date, in: gifts(to: gift.event, of: gift.organization))
     }
 
     static func contactEntry(_ gift: OfflineGift) -> DomainKey? {
-        gift.contact.map { entry(gift, in: gifts(from: $0, of: gift.organization)) }
+        gift.contact.map { entry(gift, on: gift.date, in: gifts(from: $0, of: gift.organization)) }
     }
 
-    private static func entry(_ gift: OfflineGift, in list: DomainKey) -> DomainKey {
-        list.appendingNewestFirst(UInt64(gift.date.daysSince1970)).appendingNewestFirst(gift.id)
+    static func returnEntries(_ gift: OfflineGift) -> [DomainKey] {
+        let days = Set(gift.payment.movements.filter { $0.kind != .received }.map(\.date))
+        return days.sorted().map { entry(gift, on: $0, in: returns(at: gift.event, of: gift.organization)) }
     }
 
-    /// Decodes the key of an entry in either index of gifts.
+    private static func entry(_ gift: OfflineGift, on day: CalendarDate, in list: DomainKey) -> DomainKey {
+        list.appendingNewestFirst(UInt64(clamping: day.daysSince1970)).appendingNewestFirst(gift.id)
+    }
+
+    /// Decodes the key of an entry in an index of gifts by day.
     package static func listed(_ key: [UInt8]) throws(RecordError) -> (date: CalendarDate, gift: OfflineGiftID) {
         var reader = try KeyReader(key)
         _ = (try reader.number(), try reader.byte(), try reader.number())

@@ -1,5 +1,6 @@
 import DomainAccounts
 package import DomainCore
+import KVStore
 
 extension Table {
     package static let offlineGifts = Table(0xED)
@@ -91,6 +92,18 @@ extension OfflineGift: TableRecord {
         record: DonorKeys.gift(listedIn:)
     )
 
+    /// Lists a gift under the day of its bounce and of each of its refunds. The books list these under the days on which
+    /// they are booked, and those differ from their own days in a closed month.
+    package static let byReturn = TableIndex<OfflineGift>(
+        .offlineGiftIndexes,
+        "offline-gift-returns",
+        key: "organization │ 2 │ event │ latest day first │ newest gift first",
+        where: .byte(2...2, at: 8),
+        backfill: Backfill("offline-gift-returns", since: 9),
+        entries: { DonorKeys.returnEntries($0).map { IndexEntry($0) } },
+        record: DonorKeys.gift(listedIn:)
+    )
+
     /// The imported gifts with a refund that staff have recorded by hand. No reader uses this index. It is kept up to
     /// date because earlier programs of feature level 8 verify it.
     static let refundedByHand = TableIndex<OfflineGift>(
@@ -112,7 +125,7 @@ extension OfflineGift: TableRecord {
             value: .record(OfflineGift.self),
             personalData: .erased("an organization's books; those from or to the user lose their references and notes")
         ),
-        indexes: [byEvent, byContact, byWord, unnamedByWord, voidByDonor, refundedByHand],
+        indexes: [byEvent, byContact, byReturn, byWord, unnamedByWord, voidByDonor, refundedByHand],
         key: { DonorKeys.gift($0.id, of: $0.organization) }
     )
 }

@@ -11,7 +11,9 @@ extension QueryFixture {
 
     /// Builds the indexes that shorten a query's reads. A new fixture has none, like a cluster at level 8.
     func buildIndexes() async throws {
-        let wanted = ["sale-times", "orders-of-events", "order-chargebacks", "recurring-gifts-by-start"]
+        let wanted = [
+            "sale-times", "orders-of-events", "order-chargebacks", "recurring-gifts-by-start", "offline-gift-returns",
+        ]
         var backfills = Backfills(database, capabilities: Capabilities.all)
         let others = try await backfills.statuses().map(\.backfill.name).filter { !wanted.contains($0) }
         while try await !backfills.step(skipping: others) {}

@@ -1,11 +1,10 @@
-import DomainCalendar
 import DomainCore
 import DomainDonors
 import KVStore
 
-/// Reads an organization's offline gifts of some days by ascending id.
+/// Reads some of an organization's offline gifts by ascending id.
 ///
-/// The scan first collects the ids from each event's index by day, and then reads those gifts. Its rows have the order
+/// The scan first collects the ids from parts of the indexes by event and day, and then reads those gifts. Its rows have the order
 /// of a scan of all gifts, so a cursor of either scan is valid for the other.
 struct OfflineGiftScan: Sendable {
     /// Bounds the entries of one step, together with ``limit``.
@@ -18,32 +17,24 @@ struct OfflineGiftScan: Sendable {
     private let limit: Int
     /// The parts of the indexes that have not been read.
     private var ranges: [KeyRange]
-    /// The ids of the gifts that have not been returned. They are sorted once ``ranges`` is empty.
+    /// The ids of the gifts that have not been returned. They are sorted and distinct once ``ranges`` is empty.
     private var ids: ArraySlice<UInt64> = []
 
     var isAtEnd: Bool { ranges.isEmpty && ids.isEmpty }
 
-    /// A scan of all gifts, if the days have so many that it is quicker than reading them one by one.
+    /// A scan of all gifts, if the indexes list so many that it is quicker than reading them one by one.
     var fallback: SectionScan? {
         guard ids.count > max(limit, total / 3) else { return nil }
         return .forward(GiftScan.offlineGifts(of: organization), after: after, limit: limit)
     }
 
     /// - Parameter total: About how many offline gifts the organization has.
-    init(
-        of organization: OrganizationID,
-        events: [EventID],
-        total: Int,
-        days: ClosedRange<CalendarDate>,
-        after: UInt64,
-        limit: Int
-    ) {
+    init(of organization: OrganizationID, listedIn ranges: [KeyRange], total: Int, after: UInt64, limit: Int) {
         self.organization = organization
         self.total = total
         self.after = after
         self.limit = limit
-        let numbers = max(0, days.lowerBound.daysSince1970)...max(0, days.upperBound.daysSince1970)
-        ranges = events.map { DonorKeys.gifts(to: $0, of: organization, days: numbers) }
+        self.ranges = ranges
     }
 
     /// Returns the next gifts. May return none before the end.
@@ -67,6 +58,6 @@ struct OfflineGiftScan: Sendable {
         ids += found.filter { $0 > after }
         let rests = zip(batch, pages).compactMap { range, page in page.next.map { KeyRange($0, range.upper) } }
         ranges = rests + ranges.dropFirst(batch.count)
-        if ranges.isEmpty { ids.sort() }
+        if ranges.isEmpty { ids = Set(ids).sorted()[...] }
     }
 }

@@ -11,7 +11,6 @@ enum SectionScan: Sendable {
     /// Two scans, of which the first has the lower ids.
     indirect case joined(SectionScan, then: SectionScan)
     case end
-    /// The offline gifts of some days.
     case offlineGifts(OfflineGiftScan)
 
     /// All entries up to this id have been returned.

@@ -138,21 +138,18 @@ struct TableReader: Sendable {
     }
 
     private mutating func startScan(of section: TableSection) async throws -> SectionScan {
-        func reversed(_ lists: [DomainKey]) -> SectionScan {
-            .reversed(OldestFirstScan(lists, after: position.after, entries: limits.scanEntries))
-        }
-        func forward(_ list: DomainKey) -> SectionScan {
-            .forward(list, after: position.after, limit: limits.scanEntries)
-        }
         switch section {
         case .books: preconditionFailure("the books have their own scan")
-        case .meeting(let meeting, _): return forward(MeetingKeys.attendees(of: meeting))
-        case .offlineSales:
-            return try await tickets.offlineSales(of: organization, after: position.after, limit: limits.scanEntries)
-        case .offlineGifts(let count)
-        where table == .allGifts && (selection.offlinePeriod != .all || !selection.includesAllEvents):
-            return offlineGiftScan(among: count)
-        case .offlineGifts, .refundsOfOfflineGifts: return forward(GiftScan.offlineGifts(of: organization))
+        case .meeting(let meeting, _):
+            return .forward(MeetingKeys.attendees(of: meeting), after: position.after, limit: limits.scanEntries)
+        case .offlineSales(let names):
+            let events = selection.events(among: names)
+            return
+                try await tickets
+                .offlineSales(of: organization, at: events, after: position.after, limit: limits.scanEntries)
+        case .offlineGifts(let total), .refundsOfOfflineGifts(_, let total):
+            return try await OfflineGiftFinder(selection, of: organization, zone, in: snapshot)
+                .scan(of: table, events: selectedEvents, total: total, after: position.after, limit: limits.scanEntries)
         case .orders(let events):
             return try await OrderFinder(selection, of: organization, in: snapshot)
                 .scan(of: table, events: events, after: position.after, limit: limits.scanEntries)
@@ -164,23 +161,14 @@ struct TableReader: Sendable {
             case .refunds, .allRefunds: try await refundScan(of: event.id)
             case .recurringGifts: try await recurringGiftScan(of: event.id)
             case .movements: try await ledgerScan(of: gifts + [LedgerKeys.entries(of: .eventSales(event.id))])
-            case .gifts, .allGifts: try await ledgerScan(of: gifts)
-            default: reversed(gifts)
+            default: try await ledgerScan(of: gifts)
             }
         }
     }
 
-    private func offlineGiftScan(among total: Int) -> SectionScan {
+    private var selectedEvents: [EventID] {
         let events = (sections ?? []).compactMap { if case .event(let event) = $0 { event } else { nil } }
-        let scan = OfflineGiftScan(
-            of: organization,
-            events: events.filter(selection.includes).map(\.id),
-            total: total,
-            days: selection.offlinePeriod.days(in: zone),
-            after: position.after,
-            limit: limits.scanEntries
-        )
-        return .offlineGifts(scan)
+        return events.filter(selection.includes).map(\.id)
     }
 
     private mutating func ledgerScan(of lists: [DomainKey]) async throws -> SectionScan {
@@ -212,10 +200,10 @@ struct TableReader: Sendable {
         return .reversed(OldestFirstScan(lists, after: after, through: window.through, entries: limits.scanEntries))
     }
 
-    /// In `all_gifts`, a card gift has the time of its charge, and may have been posted days later.
+    /// In `all_gifts` and `all_donations`, a card gift has the time of its charge, and may have been posted days later.
     private func timesOfEntries() async throws -> TimeRange {
         let period = selection.period
-        guard table == .allGifts, let end = period.to else { return period }
+        guard table == .allGifts || table == .allDonations, let end = period.to else { return period }
         let start = period.from ?? Instant(milliseconds: 0)
         let last = try await snapshot.lastSettlement(ofGiftsTo: organization, from: start, before: end)
         return TimeRange(from: period.from, to: last)
@@ -255,7 +243,7 @@ struct TableReader: Sendable {
             try entries.records(of: OfflineSale.self).flatMap {
                 builder.refunds(of: $0.payment, id: $0.id, event: ($0.event, events[$0.event]), in: zone)
             }
-        case (.refundsOfOfflineGifts(let events), _):
+        case (.refundsOfOfflineGifts(let events, _), _):
             try entries.records(of: OfflineGift.self).flatMap {
                 builder.refunds(of: $0.payment, id: $0.id, event: ($0.event, events[$0.event]), in: zone)
             }

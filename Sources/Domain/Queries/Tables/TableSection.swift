@@ -34,7 +34,7 @@ enum TableSection: Sendable {
     /// With the names of the organization's events.
     case orders(events: [EventID: String])
     case offlineGifts(count: Int)
-    case refundsOfOfflineGifts(events: [EventID: String])
+    case refundsOfOfflineGifts(events: [EventID: String], giftCount: Int)
     case offlineSales(events: [EventID: String])
     case books(events: [EventID: String])
 
@@ -63,6 +63,9 @@ enum TableSection: Sendable {
             events += try await snapshot.requiredEvents(batch).map(EventSummary.init)
         }
         let names = Dictionary(uniqueKeysWithValues: events.map { ($0.id, $0.name) })
+        func offlineGiftCount() async throws -> Int {
+            try await snapshot.offlineTotals(of: ids, organization).reduce(0) { $0 + Int($1.count) }
+        }
         switch table {
         case .answers: return try await meetings(of: organization, events, in: snapshot)
         case .orders, .orderMovements: return [.orders(events: names)]
@@ -70,7 +73,9 @@ enum TableSection: Sendable {
         case .sales: return events.map { .event($0) } + [.offlineSales(events: names), .books(events: names)]
         case .refunds, .recurringGifts: break
         case .allRefunds:
-            return events.map { .event($0) } + [.refundsOfOfflineGifts(events: names), .offlineSales(events: names)]
+            let offline = try await offlineGiftCount()
+            return events.map { .event($0) }
+                + [.refundsOfOfflineGifts(events: names, giftCount: offline), .offlineSales(events: names)]
         case .allSales:
             try await readReturns(of: &events, in: snapshot)
             return events.map { .event($0) } + [.offlineSales(events: names)]
@@ -78,7 +83,7 @@ enum TableSection: Sendable {
         case .movements, .gifts: try await readHomes(of: &events, in: snapshot)
         case .allGifts, .allDonations:
             try await readHomes(of: &events, in: snapshot)
-            let offline = try await snapshot.offlineTotals(of: ids, organization).reduce(0) { $0 + Int($1.count) }
+            let offline = try await offlineGiftCount()
             // The totals do not count bounced gifts.
             return events.map { .event($0) }
                 + (offline > 0 || table == .allDonations ? [.offlineGifts(count: offline)] : [])

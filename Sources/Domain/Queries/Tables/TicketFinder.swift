@@ -67,13 +67,27 @@ struct TicketFinder: Sendable {
         )
     }
 
-    /// Returns a scan of an organization's offline payments for tickets after an id. It has those of the period, or all
-    /// until their index is built.
-    func offlineSales(of organization: OrganizationID, after: UInt64, limit: Int) async throws -> SectionScan {
+    /// Returns a scan of an organization's offline payments for tickets after an id. It has those of the period, or of
+    /// all times until their index is built.
+    ///
+    /// - Parameter events: Nil for all events.
+    func offlineSales(
+        of organization: OrganizationID,
+        at events: [EventID]?,
+        after: UInt64,
+        limit: Int
+    ) async throws -> SectionScan {
         let list = OfflineSale.keys(of: organization)
-        guard selection.offlinePeriod != .all,
-            let ids = try await snapshot.offlineSaleIDs(of: organization, on: selection.offlinePeriod.days(in: zone))
-        else { return .reversed(OldestFirstScan([list], after: after, entries: limit)) }
+        var ids: Set<ReservationID>?
+        if selection.offlinePeriod != .all {
+            ids = try await snapshot.offlineSaleIDs(of: organization, on: selection.offlinePeriod.days(in: zone))
+        }
+        if let events, ids?.isEmpty != true {
+            let range = (ids?.min()?.rawValue ?? 0)...(ids?.max()?.rawValue ?? .max)
+            let ofEvents = try await snapshot.offlineSaleIDs(of: organization, at: events, in: range)
+            ids = ids?.intersection(ofEvents) ?? ofEvents
+        }
+        guard let ids else { return .reversed(OldestFirstScan([list], after: after, entries: limit)) }
         return .listed(ListedScan(ids.map(\.rawValue), after: after, limit: limit) { list.appendingNewestFirst($0) })
     }
 
@@ -144,18 +158,19 @@ struct TicketFinder: Sendable {
         return tickets
     }
 
-    /// Reads the period's offline payments once for all events.
+    /// If all events are selected, this reads the period's offline payments once for all of them.
     private mutating func ordersPaidOffline(of event: EventSummary) async throws -> Set<ReservationID> {
         if let paidOffline { return paidOffline[event.id] ?? [] }
         var found: [EventID: Set<ReservationID>] = [:]
-        var scan = try await offlineSales(of: event.organization, after: 0, limit: Self.offlineSalesPerRead)
+        let events = selection.includesAllEvents ? nil : [event.id]
+        var scan = try await offlineSales(of: event.organization, at: events, after: 0, limit: Self.offlineSalesPerRead)
         while !scan.isAtEnd {
             let sales = try await scan.next(in: snapshot).records(of: OfflineSale.self)
             for sale in sales where selection.includes(sale.payment, in: zone) {
                 found[sale.event, default: []].insert(sale.order)
             }
         }
-        paidOffline = found
+        if events == nil { paidOffline = found }
         return found[event.id] ?? []
     }
 }

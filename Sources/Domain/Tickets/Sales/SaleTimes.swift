@@ -63,6 +63,26 @@ extension Snapshot {
         )
     }
 
+    /// Returns the offline payments for the tickets of some events, if their ids are in a range.
+    package func offlineSaleIDs(
+        of organization: OrganizationID,
+        at events: [EventID],
+        in range: ClosedRange<UInt64>
+    ) async throws -> Set<ReservationID> {
+        let ranges = events.map { event in
+            let list = OfflineSale.list(of: event, organization)
+            return KeyRange(
+                list.appendingNewestFirst(range.upperBound).bytes,
+                list.appendingNewestFirst(range.lowerBound).range.upper
+            )
+        }
+        var ids: Set<ReservationID> = []
+        try await forEachPage(in: ranges) { entries in
+            ids.formUnion(try entries.map { try ReservationID(~ScannedEntry($0).number(at: 16)) })
+        }
+        return ids
+    }
+
     /// Returns an event's orders that have an ``OnlinePayment/charged`` in a period, or nil until their index is built.
     package func reservationIDs(
         of event: EventID,
