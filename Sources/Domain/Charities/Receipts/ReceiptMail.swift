@@ -207,7 +207,7 @@ extension Receipts {
             let donor = try await snapshot.addressedDonor(of: cancelled), donor.name != nil
         else { return }
         do {
-            _ = try await statement(ofDonor: donor.id, from: cancelled.organization, year: year)
+            _ = try await statement(ofDonor: donor.id, from: cancelled.organization, year: year, for: nil)
         } catch let error as DomainError where error.code == DomainError.tooManyStatementLines.code {
             // The cancellation is sent without a replacement, and the year end lists the donor for staff.
         }

@@ -17,28 +17,6 @@ extension Receipts {
         try await snapshot(of: id, for: user).records(under: ReceiptKeys.register(of: id), page).map(\.record)
     }
 
-    /// Returns a donor's statement of a year.
-    package func statement(
-        ofDonor donor: DonorID,
-        from id: OrganizationID,
-        year: Int,
-        for user: UserID
-    ) async throws -> Receipt {
-        _ = try await snapshot(of: id, for: user)
-        return try await statement(ofDonor: donor, from: id, year: year)
-    }
-
-    /// Returns a donor's statement of a year, and the receipts that are enclosed with it.
-    package func documents(
-        ofDonor donor: DonorID,
-        from id: OrganizationID,
-        year: Int,
-        for user: UserID
-    ) async throws -> [Receipt] {
-        _ = try await snapshot(of: id, for: user)
-        return try await documents(ofDonor: donor, from: id, year: year)
-    }
-
     /// Returns the documents whose recipient's name matches. The names are not indexed, so each call scans a part of
     /// the register. A page may be short or empty and still have a next page.
     package func list(

@@ -91,13 +91,21 @@ package struct Receipts: Sendable {
 
     /// Returns the statement of a donor record, with the gifts of the records that were merged into it.
     ///
-    /// - Throws: `not-found`, `too-many-gifts`.
-    func statement(ofDonor id: DonorID, from organization: OrganizationID, year: Int) async throws -> Receipt {
+    /// - Parameter manager: The user who asks for the statement, or nil for a job.
+    /// - Throws: `not-found`, `forbidden`, `too-many-gifts`.
+    package func statement(
+        ofDonor id: DonorID,
+        from organization: OrganizationID,
+        year: Int,
+        for manager: UserID?
+    ) async throws -> Receipt {
         let snapshot = try await database.snapshot()
+        try await require(manager, in: organization, snapshot)
         guard let donor = try await snapshot.donor(id, of: organization) else { throw DomainError.notFound }
         let builder = try await StatementBuilder(of: organization, in: snapshot)
         let (draft, _) = try await builder.draft(for: donor, year: year)
-        let issued = try await register(RegisterTarget(draft, of: donor, year: year), of: organization, snapshot)
+        let target = RegisterTarget(draft, of: donor, year: year)
+        let issued = try await register([target], of: organization, for: manager, snapshot)[0]
         return draft.lines.isEmpty ? draft : issued ?? draft
     }
 
@@ -126,9 +134,28 @@ package struct Receipts: Sendable {
     /// Makes the register agree with a target, and returns the target's latest document, which may be cancelled.
     /// Returns nil if there is none.
     func register(_ target: RegisterTarget, of id: OrganizationID, _ snapshot: Snapshot) async throws -> Receipt? {
-        let update = try await RegisterUpdate([target], of: id, snapshot)
-        if let found = update.unchanged { return found[0] }
-        return try await database.transact { try await update.apply(in: $0) }.value[0]
+        try await register([target], of: id, for: nil, snapshot)[0]
+    }
+
+    /// Registers several targets in one transaction.
+    ///
+    /// - Parameter manager: The user who asks for the documents. The transaction checks that they still have the role.
+    func register(
+        _ targets: [RegisterTarget],
+        of id: OrganizationID,
+        for manager: UserID?,
+        _ snapshot: Snapshot
+    ) async throws -> [Receipt?] {
+        let update = try await RegisterUpdate(targets, of: id, snapshot)
+        if let found = update.unchanged { return found }
+        return try await database.transact { txn in
+            try await require(manager, in: id, txn)
+            return try await update.apply(in: txn)
+        }.value
+    }
+
+    private func require(_ manager: UserID?, in id: OrganizationID, _ view: some RecordView) async throws {
+        if let manager { try await services.require(.manager, in: id, Actor(user: manager, roles: []), view) }
     }
 }
 

@@ -1,7 +1,7 @@
 import DomainAccounts
-import DomainCore
+package import DomainCore
 import DomainDonations
-import DomainDonors
+package import DomainDonors
 import DomainNotifications
 import KVStore
 
@@ -137,18 +137,14 @@ struct DonorYear {
 
     /// Issues the missing and outdated documents, in transactions of its own. Idempotent.
     ///
+    /// - Parameter manager: The user who asks for the documents, or nil for a job.
     /// - Returns: The statement, and the tax receipts that the donor should receive, oldest first.
-    func issue(in database: Database) async throws -> (statement: Receipt?, receipts: [Receipt]) {
+    func issue(by issuer: Receipts, for manager: UserID?) async throws -> (statement: Receipt?, receipts: [Receipt]) {
         let targets = receipts + [statement]
         var documents: [Receipt?] = []
         for start in stride(from: 0, to: targets.count, by: Self.receiptsPerCommit) {
             let batch = Array(targets[start...].prefix(Self.receiptsPerCommit))
-            let update = try await RegisterUpdate(batch, of: builder.organization, builder.snapshot)
-            if let found = update.unchanged {
-                documents += found
-            } else {
-                documents += try await database.transact { try await update.apply(in: $0) }.value
-            }
+            documents += try await issuer.register(batch, of: builder.organization, for: manager, builder.snapshot)
         }
         let valid = documents.compactMap(\.self).filter(\.isValid)
         let certified = valid.filter { $0.printedForm != nil }
@@ -158,16 +154,20 @@ struct DonorYear {
 }
 
 extension Receipts {
-    /// Returns a donor's statement and tax receipts for a year. It first issues any of them that can now be issued. It
-    /// checks no permission.
+    /// Returns a donor's statement and tax receipts for a year. It first issues any of them that can now be issued.
     ///
-    /// - Throws: `not-found`, `too-many-gifts`.
-    func documents(ofDonor id: DonorID, from organization: OrganizationID, year: Int) async throws -> [Receipt] {
-        let builder = try await StatementBuilder(of: organization, in: database.snapshot())
+    /// - Throws: `not-found`, `forbidden`, `too-many-gifts`.
+    package func documents(
+        ofDonor id: DonorID,
+        from organization: OrganizationID,
+        year: Int,
+        for manager: UserID
+    ) async throws -> [Receipt] {
+        let builder = try await StatementBuilder(of: organization, in: snapshot(of: organization, for: manager))
         guard let donor = try await builder.snapshot.donor(id, of: organization),
-            let issued = try await DonorYear(of: donor, year: year, builder)?.issue(in: database),
+            let issued = try await DonorYear(of: donor, year: year, builder)?.issue(by: self, for: manager),
             let statement = issued.statement
-        else { return [try await self.statement(ofDonor: id, from: organization, year: year)] }
+        else { return [try await self.statement(ofDonor: id, from: organization, year: year, for: manager)] }
         return [statement] + issued.receipts
     }
 }

@@ -46,7 +46,7 @@ struct StatementMailer {
                 return nil
             }
             // This call runs its own transaction. If the step is repeated, the call returns the same statement.
-            let statement = try await receipts.statement(ofDonor: id, from: organization, year: year)
+            let statement = try await receipts.statement(ofDonor: id, from: organization, year: year, for: nil)
             return try await mail(statement, enclosing: [], to: donor).map { ($0, true) }
         } catch is DomainError {
             // A deleted contact, or a statement that is too long, must not stop the other emails.
@@ -137,7 +137,7 @@ extension Receipts {
             return try await mail.registeredDocuments() + enclosed.map(\.record)
         }
         guard let user = mail.user else {
-            return [try await statement(ofDonor: DonorID(mail.subject.id), from: id, year: year)]
+            return [try await statement(ofDonor: DonorID(mail.subject.id), from: id, year: year, for: nil)]
         }
         return try await StatementBuilder(of: id, in: mail.snapshot).parts(of: user, year: year)
             .filter { $0.isAnonymous || mail.text("gifts") == nil }.map(\.document)

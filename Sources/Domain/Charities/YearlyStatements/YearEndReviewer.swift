@@ -77,7 +77,7 @@ struct YearEndReviewer {
         var statement = plan.statement.isNew ? nil : plan.statement.document
         var receipts = plan.receipts.filter { !$0.isNew }.compactMap(\.document).filter { $0.printedForm != nil }
         if issues {
-            (statement, receipts) = try await year.issue(in: mailer.receipts.database)
+            (statement, receipts) = try await year.issue(by: mailer.receipts, for: nil)
             unissued = []
         }
         receipts = receipts.filter { $0.isValid && !isHeld($0) }
