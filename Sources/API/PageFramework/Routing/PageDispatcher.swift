@@ -48,9 +48,9 @@ package struct PageDispatcher: Sendable {
     let limit: UserRateLimit
     private let guests: GuestAdmission?
     /// Nil on a node without a platform.
-    private let platform: Platform?
-    private let pageHeaders: PageHeaders?
-    private let hasSite: Bool
+    let platform: Platform?
+    let pageHeaders: PageHeaders?
+    let hasSite: Bool
 
     package init(
         sessions: PageSessions,
@@ -97,12 +97,12 @@ package struct PageDispatcher: Sendable {
         return (isPrivate ? directives : ["private"] + directives).joined(separator: ", ")
     }
 
-    private var site: SiteIdentity {
+    var site: SiteIdentity {
         get async { await platform?.siteIdentity() ?? .unnamed }
     }
 
     /// Renders a response in the visitor's language, and remembers a language that the URL names.
-    private func translating(_ request: Request, _ render: () async -> Response) async -> Response {
+    func translating(_ request: Request, _ render: () async -> Response) async -> Response {
         var response = await PageLanguage.$current.withValue(PageLanguage.of(request)) {
             await PageLanguage.$isNegotiated.withValue(true) { await render() }
         }
@@ -355,150 +355,4 @@ package struct PageDispatcher: Sendable {
         if case .admins = access, caller.role != .admin { throw .forbidden }
         return nil
     }
-
-    // MARK: Problems
-
-    /// Renders an error as a page.
-    func problem(_ error: any Error, _ request: Request, _ context: APIContext) async -> Response {
-        await translating(request) { await problem(error, request, context, sessions.visitor(of: request)) }
-    }
-
-    private func problem(
-        _ error: any Error,
-        _ request: Request,
-        _ context: APIContext,
-        _ visitor: Visitor,
-        typed: [String] = []
-    ) async -> Response {
-        let problem = Problem.of(error)
-        problem.log(because: error, to: context.logger, requestID: context.requestID)
-        var view = ProblemView(problem, request, requestID: context.requestID)
-        view.typed = typed
-        var content = PageContent(template: "problem", view: view, title: view.headline, status: problem.status)
-        if problem.isTransient, request.isRead { content.refreshSeconds = 3 }
-        let call = PageCall(
-            request: request,
-            context: context,
-            visitor: visitor,
-            form: Form(for: visitor),
-            query: [:]
-        )
-        // A new scope, so that a refusal shows nothing of what the handler has read.
-        var response = await PageScope(site: site).bind {
-            await self.response(PageReply(kind: .content(content)), call)
-        }
-        for name in [HTTPField.Name.retryAfter, .allow] { response.headers[name] = problem.headers[name] }
-        response.headers[.cacheControl] = "no-store"
-        return response
-    }
-
-    // MARK: Rendering
-
-    private func response(_ reply: PageReply, _ call: PageCall) async -> Response {
-        var response: Response
-        switch reply.kind {
-        case .content(let content): response = await page(content, call, signedInAs: reply.signedInName)
-        case .redirect(let address):
-            response = Response(status: .seeOther, headers: [.location: address, .cacheControl: "no-store"])
-        case .feed(let feed):
-            // The body is written after this task-local state has ended.
-            let scope = PageScope.current
-            let language = PageLanguage.current
-            let scoped = feed.running { body in
-                try await PageLanguage.$current.withValue(language) { try await scope.bind(body) }
-            }
-            response = scoped.ending(with: call.visitor.caller, sessions.sessions.authentication).response(
-                ReplyContext(request: call.request, budget: bodies.budget, close: call.context.closeConnection)
-            )
-        case .other(let other): response = other
-        }
-        for field in reply.headers { response.headers[field.name] = field.value }
-        let change = if case .keep = reply.cookie { call.visitor.cookie } else { reply.cookie }
-        if let cookie = sessions.header(change) { response.headers.append(HTTPField(name: .setCookie, value: cookie)) }
-        return response
-    }
-
-    private func page(_ content: PageContent, _ call: PageCall, signedInAs name: String?) async -> Response {
-        // Other visitors get a shared page too, so its links must not repeat this one's query.
-        let query = call.request.isRead && content.didRender == nil ? call.request.uri.query : nil
-        let returnPath = call.request.uri.path + (query.map { "?" + $0 } ?? "")
-        let scope = PageScope.current
-        var frame = PageFrame(
-            title: content.title,
-            about: content.about,
-            address: call.request.uri.path,
-            style: content.style,
-            feed: content.feed,
-            assets: PageAssets.root,
-            form: content.form ?? call.form,
-            viewer: call.visitor.caller.map { .init(name: call.visitor.name, isAdmin: $0.role == .admin) }
-                ?? name.map { .init(name: $0, isAdmin: false) },
-            signIn: returnPath.hasPrefix("/sign-") || returnPath == "/"
-                ? "/sign-in" : "/sign-in?next=" + URLText.encoded(returnPath),
-            brand: PageBrand(scope.site, host: scope.host),
-            template: content.template,
-            page: content.view,
-            preview: content.preview,
-            isTestMode: hasSite && platform?.payments.ledger.lastKnownMode == .test,
-            hasSite: hasSite,
-            scope: PageFrame.Scope(scope),
-            languages: PageLanguage.isNegotiated && call.request.isRead ? LanguageLink.all(keeping: query) : []
-        )
-        if let platform {
-            let context = MenuContext(platform: platform, actor: try? call.actor(), site: scope.site, scope: scope)
-            async let navigation = PageNavigation.make(context, call, hasSite: hasSite)
-            if let pageHeaders {
-                frame.header = await pageHeaders.header(for: call.visitor.caller, on: scope.site) {
-                    content.status.code < 500 ? await inspector.report().isAvailable : false
-                }
-            }
-            if hasSite, !call.isSignedIn, sessions.hasGuestPage(call.request) {
-                frame.header.workspace = MenuLink(address: "/me/gifts", text: tr("Your page"))
-            }
-            frame.navigation = await navigation
-        }
-        var headers = Self.headers
-        headers[.contentLanguage] = frame.language
-        if let seconds = content.refreshSeconds { headers[.refresh] = "\(seconds)" }
-        if let url = content.forwardURL { headers[.refresh] = "0; url=\(url)" }
-        let text = frame.text
-        content.didRender?(text, headers)
-        return Response(status: content.status, headers: headers, body: .init(byteBuffer: text))
-    }
-}
-
-/// Renders errors, such as an unknown path, as pages for browsers. Other clients' errors are left to
-/// ``ProblemMiddleware``.
-package struct ErrorPageMiddleware: RouterMiddleware {
-    package typealias Context = APIContext
-
-    let dispatcher: PageDispatcher
-
-    package init(dispatcher: PageDispatcher) {
-        self.dispatcher = dispatcher
-    }
-
-    package func handle(
-        _ request: Request,
-        context: APIContext,
-        next: NextResponder
-    ) async throws -> Response {
-        do {
-            return try await next(request, context)
-        } catch  where Self.wantsHTML(request) {
-            return await dispatcher.problem(error, request, context)
-        }
-    }
-
-    /// Returns whether to respond with HTML. API routes respond with JSON even to browsers, except for the unsubscribe
-    /// links in emails.
-    private static func wantsHTML(_ request: Request) -> Bool {
-        guard request.headers[.accept]?.contains("text/html") == true else { return false }
-        return !request.uri.path.hasPrefix("/v1/") || request.uri.path.hasPrefix("/v1/unsubscribe/")
-    }
-}
-
-extension HTTPField.Name {
-    package static let referrerPolicy = HTTPField.Name("Referrer-Policy") ?? .server
-    fileprivate static let refresh = HTTPField.Name("Refresh") ?? .server
 }
