@@ -70,7 +70,7 @@ def of_books(charity):
     files = """
         gifts.csv donors.csv receipts.csv books.csv books.journal logo receipt-signature receipts/{number}/paper
         gift-aid/claims/{claim}/schedule.csv offline-gifts/{gift}/receipt contacts/{contact}/statement?year={year}
-        year-end/letters?year={year}
+        year-end/letters?year={year} donors/{donor}/export
         """
     return requests(
         owner,
@@ -79,6 +79,7 @@ def of_books(charity):
         year=year,
         gift=gift["id"],
         contact=gift["contactId"],
+        donor=gift["contactId"],
         number=first(owner, f"{api}/receipts")["number"],
         claim=first(owner, f"{api}/gift-aid/claims")["id"],
     )

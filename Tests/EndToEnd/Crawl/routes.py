@@ -15,7 +15,8 @@ ORGANIZERS = re.compile(r"/(organiz|dashboards|dispatch|report|meetings|embed|c/
 
 
 def rows(file):
-    return [line.split() for line in file.read_text().splitlines() if line and not line.startswith(("#", "let "))]
+    """Skips comments, and the lines that prepare a row of the matrix."""
+    return [line.split() for line in file.read_text().splitlines() if line and not line.startswith(("#", "let ", " "))]
 
 
 @functools.cache
