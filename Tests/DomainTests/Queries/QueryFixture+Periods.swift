@@ -5,6 +5,10 @@ import ModelStore
 import TestAssertions
 import Testing
 
+func cheque(_ amount: Int64, on day: CalendarDate) -> OfflineSale.Entry {
+    OfflineSale.Entry(amount: amount, method: .cheque, date: day, reference: nil)
+}
+
 extension QueryFixture {
     /// No period or event can be derived from a test that this follows, and it selects no row.
     static let fullScan = " or at is null"
@@ -17,6 +21,20 @@ extension QueryFixture {
         var backfills = Backfills(database, capabilities: Capabilities.all)
         let others = try await backfills.statuses().map(\.backfill.name).filter { !wanted.contains($0) }
         while try await !backfills.step(skipping: others) {}
+    }
+
+    /// Adds a staff order for two places.
+    func order(
+        _ seat: (event: EventID, type: TicketTypeID),
+        _ settlement: StaffOrders.Draft.Settlement
+    ) async throws -> Reservation {
+        let orders = node.registry[StaffOrders.self]
+        let item = ReservationDraft.Item(type: seat.type, quantity: 2)
+        let draft = StaffOrders.Draft(item, name: "Acme", email: "acme@example.org", settlement)
+        let id = try await send(as: owner) { key, respond in
+            try await orders.add(draft, to: seat.event, once: key) { respond($0.reservation.id.rawValue) }
+        }
+        return try await orders.sale(ReservationID(id), for: owner).reservation
     }
 
     /// Returns the scope of some days that begin at a time.

@@ -149,14 +149,16 @@ struct QueryFixture: DomainFixture {
         )
     }
 
-    func recordCheque(_ amount: Int64, to event: EventID, on day: String) async throws {
+    @discardableResult
+    func recordCheque(_ amount: Int64, to event: EventID, on day: String) async throws -> OfflineGiftID {
         let entry = OfflineGiftEntry(amount: amount, date: try require(CalendarDate(day)), method: .cheque, donor: nil)
         let draft = OfflineGifts.Draft(event: event, entry: entry, contact: nil, sendsReceipt: false)
-        try await send(as: owner) { key, respond in
+        let id = try await send(as: owner) { key, respond in
             try await node.registry[OfflineGifts.self].record(draft, for: .personal(owner), by: owner, once: key) {
                 respond($0.id.rawValue)
             }
         }
+        return OfflineGiftID(id)
     }
 
     /// - Parameter donor: Required for an anonymous donation, whose id only its donor may use.

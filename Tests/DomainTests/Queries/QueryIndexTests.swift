@@ -6,7 +6,7 @@ import PaymentSandbox
 import TestAssertions
 import Testing
 
-/// Indexes shorten the reads for orders and recurring gifts, and change no result.
+/// Indexes shorten the reads for orders, recurring gifts and offline payments, and change no result.
 @Suite struct QueryIndexTests {
     private static let period = " where at >= :from and at < :to"
 
@@ -82,6 +82,67 @@ import Testing
         let first = try await require(world.database.snapshot().scan(listed.range, limit: 1).entries.first)
         _ = try await world.database.transact { $0.delete(first.key) }
         try await expectEqual(world.breaches(), ["order-chargeback"])
+    }
+
+    @Test func aPeriodOrAnEventReadsOnlyItsOfflinePayments() async throws {
+        let world = try await QueryFixture()
+        var seats: [(event: EventID, type: TicketTypeID)] = []
+        for name in ["Roof", "Well"] {
+            let event = try await world.event(name)
+            seats.append((event, try await world.ticketType("Seat", price: 20, of: event)))
+        }
+        func change(_ id: some Identifier, _ change: PaymentChange) async throws {
+            let target = OfflinePayments.Target(id, of: .personal(world.owner))
+            try await world.send(as: world.owner) { key, respond in
+                try await world.node.registry[OfflinePayments.self].apply(
+                    change,
+                    to: target,
+                    by: world.owner,
+                    once: key
+                ) { _ in
+                    respond(1)
+                }
+            }
+        }
+        // Every twentieth payment is for the well. Many are returned, each long after its own day.
+        let start = world.model.estimatedNow.instant.utcDay.adding(days: -400)
+        func recordPayments(_ steps: Range<Int>) async throws {
+            for step in steps {
+                let seat = seats[step % 20 == 0 ? 1 : 0]
+                let day = start.adding(days: step)
+                let gift = try await world.recordCheque(100, to: seat.event, on: day.description)
+                let order = try await world.order(seat, .offline(cheque(40, on: day)))
+                guard step % 4 < 2 else { continue }
+                let later = day.adding(days: 30)
+                let payback: PaymentChange = step % 8 < 4 ? .refundRest(on: later) : .bounce(on: later)
+                try await change(gift, payback)
+                try await change(order.id, payback)
+            }
+        }
+        let tables = ["all_donations", "all_refunds", "all_sales", "sales"]
+        let filters = [" where event = 'Well'", Self.period, Self.period + " and event = 'Well'"]
+        let queries = tables.flatMap { table in filters.map { "select id, at, event from \(table)" + $0 } }
+        func scope(fromDay day: Int) -> QueryScope {
+            world.scope(from: NamedTimeZone.utc.startOfDay(start.adding(days: day)), days: 12)
+        }
+        func expectResultsOfFullScans() async throws {
+            for query in queries {
+                for day in [0, 29, 60] { try await world.expectResultOfFullScan(query, scope(fromDay: day)) }
+            }
+        }
+        try await recordPayments(0..<60)
+        try await expectResultsOfFullScans()
+        try await world.buildIndexes()
+        try await recordPayments(60..<160)
+        try await expectResultsOfFullScans()
+
+        for query in queries {
+            let scope = scope(fromDay: 29)
+            try await expect(!world.rows(query, scope).isEmpty, "\(query)")
+            let full = try await world.rowsRead(query + QueryFixture.fullScan, scope)
+            try await expectComparison(world.rowsRead(query, scope), <, full / 3, "\(query)")
+        }
+        try await world.verify()
     }
 
     @Test func aPageOrAPeriodReadsOnlyItsRecurringGifts() async throws {

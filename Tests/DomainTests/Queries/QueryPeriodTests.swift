@@ -113,10 +113,13 @@ import Testing
         let world = try await Self.world()
         try await world.buildIndexes()
         let fullScan = Self.fullScan
-        let tables = ["all_gifts", "gifts", "movements", "refunds", "orders", "tickets", "sales", "books"]
+        let tables = [
+            "all_gifts", "gifts", "movements", "refunds", "orders", "tickets", "sales", "books", "all_donations",
+            "all_refunds",
+        ]
 
         var nonEmpty = 0
-        for seed in 0..<320 {
+        for seed in 0..<400 {
             var filter = RandomFilter(
                 generator: SeededGenerator(seed: UInt64(seed)),
                 table: tables[seed % tables.count]
@@ -131,7 +134,7 @@ import Testing
             try await expectEqual(rows, world.rows(query + fullScan, scope), "seed \(seed): \(query)")
             if !rows.isEmpty { nonEmpty += 1 }
         }
-        expectComparison(nonEmpty, >, 120)
+        expectComparison(nonEmpty, >, 150)
 
         let rowsRead = world.rowsRead
         for table in tables {
@@ -222,25 +225,7 @@ import Testing
     }
 }
 
-private func cheque(_ amount: Int64, on day: CalendarDate) -> OfflineSale.Entry {
-    OfflineSale.Entry(amount: amount, method: .cheque, date: day, reference: nil)
-}
-
 extension QueryFixture {
-    /// Adds a staff order for two places.
-    fileprivate func order(
-        _ seat: (event: EventID, type: TicketTypeID),
-        _ settlement: StaffOrders.Draft.Settlement
-    ) async throws -> Reservation {
-        let orders = node.registry[StaffOrders.self]
-        let item = ReservationDraft.Item(type: seat.type, quantity: 2)
-        let draft = StaffOrders.Draft(item, name: "Acme", email: "acme@example.org", settlement)
-        let id = try await send(as: owner) { key, respond in
-            try await orders.add(draft, to: seat.event, once: key) { respond($0.reservation.id.rawValue) }
-        }
-        return try await orders.sale(ReservationID(id), for: owner).reservation
-    }
-
     /// Pays an invoice by card, by cheque and card, or by a cheque that bounces, in turn.
     fileprivate func settle(_ order: Reservation, way: Int, on today: CalendarDate) async throws {
         if way % 3 > 0 {

@@ -3,6 +3,7 @@ import HTTPTypes
 import KVStore
 import MailParsing
 import ModelStore
+import NIOConcurrencyHelpers
 import TestAssertions
 import Testing
 
@@ -35,6 +36,39 @@ import Testing
             let texts = try await scene.attachedTexts("yearly-statement", to: "shared")
             try require(texts.first { $0.contains("Ann Lee") }).expect(has: "300.00", lacks: "100.00", "400.00")
             try require(texts.first { $0.contains("Bob Lee") }).expect(has: "100.00", lacks: "300.00", "400.00")
+        }
+    }
+
+    @Test(arguments: ["", "?receipts=true"]) func aManagerWhoIsRemovedMeanwhileIssuesNoStatement(
+        query: String
+    ) async throws {
+        for moment in 1...4 {
+            try await CharityScene.runWithRegister { scene in
+                let carl = try await scene.client.user("carl")
+                try await scene.put("/members/\(carl.id)", #"{"role": "manager"}"#)
+                let grace = try await scene.recordCheque(50_000).donor
+                let snapshots = NIOLockedValueBox(0)
+                let issuedBeforeRemoval = NIOLockedValueBox<Int?>(nil)
+                let remove: @Sendable () async -> Void = {
+                    let count = snapshots.withLockedValue { count in
+                        count += 1
+                        return count
+                    }
+                    guard count == moment else { return }
+                    // Detached, so that it shares no task-local state with the interrupted request.
+                    let issued = try? await Task.detached {
+                        _ = try await scene.client.send(.delete, scene.uri + "/members/\(carl.id)", as: scene.owner)
+                        return try await scene.register("statement").count
+                    }.value
+                    issuedBeforeRemoval.withLockedValue { $0 = issued }
+                }
+                let response = try await ModelBackend.$beforeTimestamp.withValue(remove) {
+                    try await scene.get(scene.uri + "/contacts/\(grace)/statement" + query, as: carl)
+                }
+                let expected = issuedBeforeRemoval.withLockedValue { $0 } ?? 1
+                try await expectEqual(scene.register("statement").count, expected, "\(moment)")
+                expectEqual(response.status, expected == 1 ? 200 : 403, "\(moment)")
+            }
         }
     }
 
