@@ -70,7 +70,7 @@ lint: python ## check formats, types, translations, templates and the manual
 
 reference: python ## regenerate the reference pages in docs/reference and Sources
 	SWIFT='$(SWIFT)' python3 Tests/Docs/reference.py --write
-	@WRITE_REFERENCE=1 $(MAKE) --no-print-directory check FILTER=APITests.ReferenceTests
+	@WRITE_REFERENCE=1 $(MAKE) --no-print-directory check FILTER=Tests.ReferenceTests
 
 programs: packages ## build gala and galactl into .build/release
 	@[ -x .build/release/gala ] || echo "The first build is long (see README.md). Later builds compile only what changed."

@@ -82,7 +82,7 @@ def settings_in(members, prefix=""):
 
 def check_settings(programs, settings):
     options = programs.options("gala", "serve")
-    manual = (ROOT / "docs/operating/configuration.md").read_text()
+    manual = (ROOT / "docs/reference/startup-settings.md").read_text()
     manual += (ROOT / "docs/reference/settings.md").read_text()
     for name in settings:
         expect("--" + words(name, "-") in options, f"gala serve has no option for {name}")

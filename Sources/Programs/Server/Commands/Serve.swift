@@ -23,152 +23,75 @@ struct Serve: AsyncParsableCommand {
 
     @Option(help: ArgumentHelp("The JSON configuration file.", valueName: "file"))
     var config: String?
-    @Option(help: ArgumentHelp("The cluster ID, identical on every node.", valueName: "name"))
-    var clusterId: String?
-    @Option(help: ArgumentHelp("All nodes: 1=HOST:PORT,2=HOST:PORT,…", valueName: "list"))
-    var clusterPeers: String?
-    @Option(help: ArgumentHelp("This node's ID.", valueName: "number"))
-    var nodeId: String?
-    @Option(help: ArgumentHelp("The listen address for peer connections.", valueName: "host:port"))
-    var nodeListen: String?
-    @Option(help: ArgumentHelp("This node's failure domain, such as a data center.", valueName: "name"))
-    var nodeZone: String?
-    @Option(help: ArgumentHelp("true for a node from `galactl node join` or `replace`.", valueName: "word"))
-    var nodeJoin: String?
-    @Option(help: ArgumentHelp("The certificate presented to peers.", valueName: "file"))
-    var nodeCertificate: String?
-    @Option(help: ArgumentHelp("The private key of that certificate.", valueName: "file"))
-    var nodeKey: String?
-    @Option(help: ArgumentHelp("The cluster's CA certificate.", valueName: "file"))
-    var nodeAuthority: String?
-    @Option(help: ArgumentHelp("The HTTP listen address.", valueName: "host:port"))
-    var httpListen: String?
-    @Option(help: ArgumentHelp("The HTTPS certificate chain. Without it, TLS is off.", valueName: "file"))
-    var httpCertificate: String?
-    @Option(help: ArgumentHelp("The private key of that certificate.", valueName: "file"))
-    var httpKey: String?
-    @Option(help: ArgumentHelp("The maximum number of concurrent HTTP connections.", valueName: "number"))
-    var httpConnections: String?
-    @Option(help: ArgumentHelp("The rate limit per user, in requests per second.", valueName: "number"))
-    var httpUserRequestsPerSecond: String?
-    @Option(help: ArgumentHelp("The sign-up limit per client address and minute.", valueName: "number"))
-    var httpSignUpsPerMinute: String?
-    @Option(help: ArgumentHelp("The networks of reverse proxies, such as 10.0.0.0/8,::1.", valueName: "list"))
-    var httpTrustedProxies: String?
-    @Option(help: ArgumentHelp("The data directory.", valueName: "directory"))
-    var dataDirectory: String?
-    @Option(help: ArgumentHelp("The node's memory, such as 4GiB. By default, all that it may use.", valueName: "size"))
-    var memory: String?
-    @Option(help: ArgumentHelp("The initial partition count of a new cluster.", valueName: "number"))
-    var storePartitions: String?
-    @Option(help: ArgumentHelp("How long old versions stay readable.", valueName: "seconds"))
-    var storeRetentionSeconds: String?
-    @Option(help: ArgumentHelp("The greatest clock jump that needs no confirmation.", valueName: "seconds"))
-    var storeMaxClockStepSeconds: String?
-    @Option(help: ArgumentHelp("The silence after which a node's replicas are rebuilt.", valueName: "seconds"))
-    var placementDeadSeconds: String?
-    @Option(help: ArgumentHelp("The rate at which this node sends replicas to others.", valueName: "bytes"))
-    var placementBytesPerSecond: String?
-    @Option(help: ArgumentHelp("The number of partitions from which no more are split.", valueName: "count"))
-    var placementMaxPartitions: String?
-    @Option(help: ArgumentHelp("The size at which a partition is split; 0 for never.", valueName: "bytes"))
-    var placementSplitBytes: String?
-    @Option(help: ArgumentHelp("The load at which a partition is split; 0 for never.", valueName: "count"))
-    var placementSplitRequestsPerSecond: String?
-    @Option(help: ArgumentHelp("The idle time after which a split is undone; 0 for never.", valueName: "seconds"))
-    var placementMergeSeconds: String?
-    @Option(help: ArgumentHelp("The operator accounts file.", valueName: "file"))
-    var securityAccounts: String?
-    @Option(help: ArgumentHelp("The token signing keys file.", valueName: "file"))
-    var securityTokenKeys: String?
-    @Option(help: ArgumentHelp("The access token lifetime, in seconds.", valueName: "number"))
-    var securityTokenSeconds: String?
-    @Option(help: ArgumentHelp("The minimum log level: debug, info, notice, …", valueName: "level"))
-    var logLevel: String?
-    @Option(help: ArgumentHelp("false serves only the key-value service and the console.", valueName: "word"))
-    var siteEnabled: String?
-    @Option(
-        help: ArgumentHelp("The address for etcd's clients. Default: none.", valueName: "host:port")
-    )
-    var etcdListen: String?
-    @Option(help: ArgumentHelp("The namespace that they use without a login (loopback only).", valueName: "name"))
-    var etcdNamespace: String?
-    @Option(help: ArgumentHelp("The URL of each node's gateway: 1=https://HOST:PORT,2=…", valueName: "list"))
-    var etcdUrls: String?
-    @Option(help: ArgumentHelp("The CA certificate that signs the gateway's client certificates.", valueName: "file"))
-    var etcdClientAuthority: String?
-    @Option(help: ArgumentHelp("The base URL of links in messages: https://HOST.", valueName: "url"))
-    var siteUrl: String?
-    @Option(help: ArgumentHelp("The mail server: smtp://HOST:PORT or smtps://HOST:PORT.", valueName: "url"))
-    var mailUrl: String?
-    @Option(help: ArgumentHelp("TLS for mail: required, or none (loopback only).", valueName: "word"))
-    var mailTls: String?
-    @Option(
-        help: ArgumentHelp("The CA file for the mail server. Default: system trust store.", valueName: "file")
-    )
-    var mailAuthority: String?
-    @Option(help: ArgumentHelp("The mail sender, such as Gala <gala@example.org>.", valueName: "sender"))
-    var mailFrom: String?
-    @Option(help: ArgumentHelp("This node's connections to the mail server. Default: 4.", valueName: "number"))
-    var mailConnections: String?
-    @Option(help: ArgumentHelp("The proxy for outgoing HTTP requests: http://HOST:PORT.", valueName: "url"))
-    var outboundProxy: String?
-    @Option(help: ArgumentHelp("The URL that every incident is posted to.", valueName: "url"))
-    var incidentsWebhook: String?
-    @Option(help: ArgumentHelp("How long a check fails before it is an incident. Default: 300.", valueName: "seconds"))
-    var incidentsGraceSeconds: String?
-    @Option(help: ArgumentHelp("The SMS provider's URL.", valueName: "url"))
-    var smsUrl: String?
-    @Option(help: ArgumentHelp("The push provider's URL.", valueName: "url"))
-    var pushUrl: String?
-    @Option(help: ArgumentHelp("The Twilio account that sends SMS, in place of --sms-url: AC…", valueName: "sid"))
-    var twilioAccount: String?
-    @Option(help: ArgumentHelp("The sender at Twilio: +15005550006, or a messaging service, MG…", valueName: "sender"))
-    var twilioFrom: String?
-    @Option(help: ArgumentHelp("The file with Twilio's API key or auth token.", valueName: "file"))
-    var twilioSecrets: String?
-    @Option(help: ArgumentHelp("Twilio's base URL. Default: https://api.twilio.com.", valueName: "url"))
-    var twilioUrl: String?
-    @Option(help: ArgumentHelp("The secrets file for mail, SMS, push and links.", valueName: "file"))
-    var notificationsSecrets: String?
-    @Option(help: ArgumentHelp("The secrets file for verifying inbound mail.", valueName: "file"))
-    var inboundSecrets: String?
-    @Option(help: ArgumentHelp("The secrets file for verifying posts from social networks.", valueName: "file"))
-    var dispatchSocialSecrets: String?
-    @Option(help: ArgumentHelp("The delay before the first retry of a failed delivery.", valueName: "seconds"))
-    var notificationsFirstRetrySeconds: String?
-    @Option(help: ArgumentHelp("Private addresses in users' webhooks: refuse or allow.", valueName: "word"))
-    var webhooksPrivateAddresses: String?
-    @Option(
-        help: ArgumentHelp("The Stripe-compatible gateway, such as https://api.stripe.com.", valueName: "url")
-    )
-    var gatewayUrl: String?
-    @Option(help: ArgumentHelp("The payment gateway's secrets file.", valueName: "file"))
-    var gatewaySecrets: String?
-    @Option(help: ArgumentHelp("The card currencies, such as USD,EUR. Default: all.", valueName: "list"))
-    var gatewayCurrencies: String?
-    @Option(help: ArgumentHelp("The payment methods, such as card,paypal,ideal. Default: card.", valueName: "list"))
-    var gatewayMethods: String?
-    @Option(help: ArgumentHelp("How long a request waits for the gateway, in seconds.", valueName: "number"))
-    var gatewayAnswerSeconds: String?
-    @Option(
-        help: ArgumentHelp("A card entry page to use in place of the hosted checkout.", valueName: "url")
-    )
-    var gatewayCardPage: String?
-    @Option(help: ArgumentHelp("How long unpaid places are held.", valueName: "seconds"))
-    var ticketsHoldSeconds: String?
-    @Option(help: ArgumentHelp("The extra hold time while a card payment is pending.", valueName: "seconds"))
-    var ticketsPaymentSeconds: String?
-    @Option(help: ArgumentHelp("How long places offered to the waiting list are held.", valueName: "seconds"))
-    var ticketsOfferSeconds: String?
-    @Option(help: ArgumentHelp("Declined cards per user in 10 minutes.", valueName: "number"))
-    var securityDeclinesPerUser: String?
-    @Option(help: ArgumentHelp("Declined cards per client address in 10 minutes.", valueName: "number"))
-    var securityDeclinesPerAddress: String?
-    @Option(help: ArgumentHelp("Messages per day to an unconfirmed address.", valueName: "number"))
-    var notificationsUnconfirmedPerDay: String?
-    @Option(help: ArgumentHelp("Organizers on the start page: approved or all.", valueName: "word"))
-    var eventsListing: String?
+    @Option(help: SettingName.clusterID.help) var clusterId: String?
+    @Option(help: SettingName.clusterPeers.help) var clusterPeers: String?
+    @Option(help: SettingName.nodeID.help) var nodeId: String?
+    @Option(help: SettingName.nodeListen.help) var nodeListen: String?
+    @Option(help: SettingName.nodeZone.help) var nodeZone: String?
+    @Option(help: SettingName.nodeJoin.help) var nodeJoin: String?
+    @Option(help: SettingName.nodeCertificate.help) var nodeCertificate: String?
+    @Option(help: SettingName.nodeKey.help) var nodeKey: String?
+    @Option(help: SettingName.nodeAuthority.help) var nodeAuthority: String?
+    @Option(help: SettingName.httpListen.help) var httpListen: String?
+    @Option(help: SettingName.httpCertificate.help) var httpCertificate: String?
+    @Option(help: SettingName.httpKey.help) var httpKey: String?
+    @Option(help: SettingName.httpConnections.help) var httpConnections: String?
+    @Option(help: SettingName.httpUserRequestsPerSecond.help) var httpUserRequestsPerSecond: String?
+    @Option(help: SettingName.httpSignUpsPerMinute.help) var httpSignUpsPerMinute: String?
+    @Option(help: SettingName.httpTrustedProxies.help) var httpTrustedProxies: String?
+    @Option(help: SettingName.dataDirectory.help) var dataDirectory: String?
+    @Option(help: SettingName.memory.help) var memory: String?
+    @Option(help: SettingName.storePartitions.help) var storePartitions: String?
+    @Option(help: SettingName.storeRetentionSeconds.help) var storeRetentionSeconds: String?
+    @Option(help: SettingName.storeMaxClockStepSeconds.help) var storeMaxClockStepSeconds: String?
+    @Option(help: SettingName.placementDeadSeconds.help) var placementDeadSeconds: String?
+    @Option(help: SettingName.placementBytesPerSecond.help) var placementBytesPerSecond: String?
+    @Option(help: SettingName.placementMaxPartitions.help) var placementMaxPartitions: String?
+    @Option(help: SettingName.placementSplitBytes.help) var placementSplitBytes: String?
+    @Option(help: SettingName.placementSplitRequestsPerSecond.help) var placementSplitRequestsPerSecond: String?
+    @Option(help: SettingName.placementMergeSeconds.help) var placementMergeSeconds: String?
+    @Option(help: SettingName.securityAccounts.help) var securityAccounts: String?
+    @Option(help: SettingName.securityTokenKeys.help) var securityTokenKeys: String?
+    @Option(help: SettingName.securityTokenSeconds.help) var securityTokenSeconds: String?
+    @Option(help: SettingName.logLevel.help) var logLevel: String?
+    @Option(help: SettingName.siteEnabled.help) var siteEnabled: String?
+    @Option(help: SettingName.etcdListen.help) var etcdListen: String?
+    @Option(help: SettingName.etcdNamespace.help) var etcdNamespace: String?
+    @Option(help: SettingName.etcdURLs.help) var etcdUrls: String?
+    @Option(help: SettingName.etcdClientAuthority.help) var etcdClientAuthority: String?
+    @Option(help: SettingName.siteURL.help) var siteUrl: String?
+    @Option(help: SettingName.mailURL.help) var mailUrl: String?
+    @Option(help: SettingName.mailTLS.help) var mailTls: String?
+    @Option(help: SettingName.mailAuthority.help) var mailAuthority: String?
+    @Option(help: SettingName.mailFrom.help) var mailFrom: String?
+    @Option(help: SettingName.mailConnections.help) var mailConnections: String?
+    @Option(help: SettingName.outboundProxy.help) var outboundProxy: String?
+    @Option(help: SettingName.incidentsWebhook.help) var incidentsWebhook: String?
+    @Option(help: SettingName.incidentsGraceSeconds.help) var incidentsGraceSeconds: String?
+    @Option(help: SettingName.smsURL.help) var smsUrl: String?
+    @Option(help: SettingName.pushURL.help) var pushUrl: String?
+    @Option(help: SettingName.twilioAccount.help) var twilioAccount: String?
+    @Option(help: SettingName.twilioFrom.help) var twilioFrom: String?
+    @Option(help: SettingName.twilioSecrets.help) var twilioSecrets: String?
+    @Option(help: SettingName.twilioURL.help) var twilioUrl: String?
+    @Option(help: SettingName.notificationsSecrets.help) var notificationsSecrets: String?
+    @Option(help: SettingName.inboundSecrets.help) var inboundSecrets: String?
+    @Option(help: SettingName.dispatchSocialSecrets.help) var dispatchSocialSecrets: String?
+    @Option(help: SettingName.notificationsFirstRetrySeconds.help) var notificationsFirstRetrySeconds: String?
+    @Option(help: SettingName.webhooksPrivateAddresses.help) var webhooksPrivateAddresses: String?
+    @Option(help: SettingName.gatewayURL.help) var gatewayUrl: String?
+    @Option(help: SettingName.gatewaySecrets.help) var gatewaySecrets: String?
+    @Option(help: SettingName.gatewayCurrencies.help) var gatewayCurrencies: String?
+    @Option(help: SettingName.gatewayMethods.help) var gatewayMethods: String?
+    @Option(help: SettingName.gatewayAnswerSeconds.help) var gatewayAnswerSeconds: String?
+    @Option(help: SettingName.gatewayCardPage.help) var gatewayCardPage: String?
+    @Option(help: SettingName.ticketsHoldSeconds.help) var ticketsHoldSeconds: String?
+    @Option(help: SettingName.ticketsPaymentSeconds.help) var ticketsPaymentSeconds: String?
+    @Option(help: SettingName.ticketsOfferSeconds.help) var ticketsOfferSeconds: String?
+    @Option(help: SettingName.securityDeclinesPerUser.help) var securityDeclinesPerUser: String?
+    @Option(help: SettingName.securityDeclinesPerAddress.help) var securityDeclinesPerAddress: String?
+    @Option(help: SettingName.notificationsUnconfirmedPerDay.help) var notificationsUnconfirmedPerDay: String?
+    @Option(help: SettingName.eventsListing.help) var eventsListing: String?
     /// `NAME=VALUE`; see ``CapabilitySettings/rewriting(_:)``.
     @Option(name: .customLong(CapabilitySettings.option), help: .private)
     var capabilitySettings: [String] = []

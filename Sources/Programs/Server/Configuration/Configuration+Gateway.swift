@@ -36,7 +36,7 @@ extension SettingsValidator {
     mutating func gateway() -> Configuration.Gateway? {
         let currencies = gatewayCurrencies()
         let methods = gatewayMethods() ?? [.card]
-        let seconds = int(.gatewayAnswerSeconds, in: 1...20, or: 3) ?? 0
+        let seconds = int(.gatewayAnswerSeconds)
         let secrets = text(.gatewaySecrets)
         let cardPage = provider(.gatewayCardPage)
         guard var url = provider(.gatewayURL) else { return nil }

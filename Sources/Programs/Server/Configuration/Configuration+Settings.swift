@@ -7,7 +7,7 @@ extension Configuration {
     /// Validates every setting and reports all errors at once.
     init(_ settings: Settings) throws(InvalidConfiguration) {
         var check = SettingsValidator(settings)
-        let nodeID = check.int(.nodeID, in: Configuration.nodeIDs) ?? 1
+        let nodeID = check.int(.nodeID)
         let nodeListen = check.address(.nodeListen)
         let httpListen = check.address(.httpListen)
         let certificate = check.certificate(.nodeCertificate, .nodeKey)
@@ -35,47 +35,41 @@ extension Configuration {
             },
             httpListen: httpListen ?? .nowhere,
             httpCertificate: check.certificate(.httpCertificate, .httpKey),
-            httpConnections: check.int(.httpConnections, in: 1...1_000_000, or: 10_000) ?? 0,
-            userRequestsPerSecond: check.int(.httpUserRequestsPerSecond, in: 1...1_000_000, or: 200) ?? 0,
-            signUpsPerMinute: check.int(.httpSignUpsPerMinute, in: 1...1_000_000, or: 600) ?? 0,
+            httpConnections: check.int(.httpConnections),
+            userRequestsPerSecond: check.int(.httpUserRequestsPerSecond),
+            signUpsPerMinute: check.int(.httpSignUpsPerMinute),
             trustedProxies: check.trustedProxies(),
             dataDirectory: check.required(.dataDirectory),
-            partitions: check.int(.storePartitions, in: PartitionLayout.counts, or: PartitionLayout.usualCount) ?? 0,
-            retentionSeconds: check.int(.storeRetentionSeconds, in: 30...604_800, or: 3_600) ?? 0,
-            maxClockStepSeconds: check.int(.storeMaxClockStepSeconds, in: 60...31_536_000, or: 86_400) ?? 0,
+            partitions: check.int(.storePartitions),
+            retentionSeconds: check.int(.storeRetentionSeconds),
+            maxClockStepSeconds: check.int(.storeMaxClockStepSeconds),
             accountsFile: check.required(.securityAccounts),
             tokenKeysFile: check.required(.securityTokenKeys),
-            tokenSeconds: check.int(.securityTokenSeconds, in: 60...86_400, or: 900) ?? 0,
+            tokenSeconds: check.int(.securityTokenSeconds),
             logLevel: check.level(),
             outgoing: check.outgoing(),
             gateway: check.gateway(),
-            tickets: check.ticketSettings(),
+            tickets: TicketSettings(
+                holdSeconds: check.int(.ticketsHoldSeconds),
+                paymentSeconds: check.int(.ticketsPaymentSeconds),
+                offerSeconds: check.int(.ticketsOfferSeconds)
+            ),
             policy: check.securityPolicy(),
             localValues: check.localValues(),
             ownAddress: ownAddress?.isWildcard == true ? nil : ownAddress,
             zone: check.zone(),
             isJoining: check.flag(.nodeJoin),
-            deadSeconds: check.int(.placementDeadSeconds, in: 5...86_400, or: 300) ?? 0,
-            placementBytesPerSecond: check.int(.placementBytesPerSecond, in: (1 << 20)...(1 << 34), or: 32 << 20) ?? 0,
-            maxPartitions: check.int(.placementMaxPartitions, in: 1...4_096, or: 1_024) ?? 0,
-            mergeSeconds: check.int(.placementMergeSeconds, in: 0...2_592_000, or: 3_600) ?? 0,
-            splitBytes: check.int(.placementSplitBytes, in: 0...(1 << 40), or: 256 << 20) ?? 0,
-            splitRequestsPerSecond: check.int(.placementSplitRequestsPerSecond, in: 0...10_000_000, or: 2_000) ?? 0,
+            deadSeconds: check.int(.placementDeadSeconds),
+            placementBytesPerSecond: check.int(.placementBytesPerSecond),
+            maxPartitions: check.int(.placementMaxPartitions),
+            mergeSeconds: check.int(.placementMergeSeconds),
+            splitBytes: check.int(.placementSplitBytes),
+            splitRequestsPerSecond: check.int(.placementSplitRequestsPerSecond),
             hasSite: check.flag(.siteEnabled, or: true)
         )
         etcd = check.etcd(of: self)
         memoryBytes = check.memoryBytes()
         if !check.violations.isEmpty { throw InvalidConfiguration(check.violations) }
-    }
-}
-
-extension SettingsValidator {
-    /// The defaults are those of the run-time settings with the same names.
-    fileprivate mutating func ticketSettings() -> TicketSettings {
-        let hold = int(.ticketsHoldSeconds, in: 1...86_400, or: Setting.ticketHoldSeconds.defaultValue)
-        let payment = int(.ticketsPaymentSeconds, in: 1...86_400, or: Setting.ticketPaymentSeconds.defaultValue)
-        let offer = int(.ticketsOfferSeconds, in: 1...2_592_000, or: Setting.ticketOfferSeconds.defaultValue)
-        return TicketSettings(holdSeconds: hold ?? 0, paymentSeconds: payment ?? 0, offerSeconds: offer ?? 0)
     }
 }
 
@@ -109,20 +103,21 @@ struct SettingsValidator {
         return text(name) ?? ""
     }
 
-    mutating func int(_ name: SettingName, in range: ClosedRange<Int>, or fallback: Int? = nil) -> Int? {
+    /// Reads an integer with its declared range and default. Returns a placeholder if the value is invalid.
+    mutating func int(_ name: SettingName) -> Int {
+        let (range, fallback) = name.integerRule
         let number: Int?
         switch settings.value(name)?.value {
-        case nil where fallback != nil: return fallback
         case nil:
-            reject(name, "must be set")
-            return nil
+            if fallback == nil { reject(name, "must be set") }
+            return fallback ?? range.lowerBound
         case .number(let value): number = value
         case .text(let text): number = Int(text)
         case .list, .table, .other: number = nil
         }
         guard let number, range.contains(number) else {
             reject(name, "must be a whole number from \(range.lowerBound) to \(range.upperBound)")
-            return nil
+            return range.lowerBound
         }
         return number
     }
@@ -223,7 +218,7 @@ struct SettingsValidator {
 }
 
 extension Configuration {
-    fileprivate static var nodeIDs: ClosedRange<Int> { 1...Int(Int32.max) }
+    static var nodeIDs: ClosedRange<Int> { 1...Int(Int32.max) }
 }
 
 extension HostAndPort {

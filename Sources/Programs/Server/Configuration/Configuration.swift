@@ -70,16 +70,16 @@ struct Configuration: Equatable {
     /// Whether the node was added to an existing cluster. It then starts without data, and never begins a cluster.
     var isJoining = false
     /// The silence after which a node's replicas are rebuilt on other nodes.
-    var deadSeconds = 300
+    var deadSeconds: Int
     /// The limit on the rate at which the node sends replicas to others.
-    var placementBytesPerSecond = 32 << 20
+    var placementBytesPerSecond: Int
     /// The number of partitions from which no more are split.
-    var maxPartitions = 1_024
+    var maxPartitions: Int
     /// The idle time after which an automatic split is undone; zero for never.
-    var mergeSeconds = 3_600
+    var mergeSeconds: Int
     /// The size and the rate of requests from which a partition is split; zero for never.
-    var splitBytes = 256 << 20
-    var splitRequestsPerSecond = 2_000
+    var splitBytes: Int
+    var splitRequestsPerSecond: Int
     /// False if the node serves only the key-value service and the cluster's administration.
     var hasSite = true
     /// Nil unless the node serves etcd's clients.

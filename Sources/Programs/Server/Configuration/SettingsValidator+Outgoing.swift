@@ -16,12 +16,12 @@ extension SettingsValidator {
             secretsFile: text(.notificationsSecrets),
             inboundSecretsFile: text(.inboundSecrets),
             socialSecretsFile: text(.dispatchSocialSecrets),
-            firstRetrySeconds: int(.notificationsFirstRetrySeconds, in: 1...3_600, or: 5) ?? 0,
+            firstRetrySeconds: int(.notificationsFirstRetrySeconds),
             allowsPrivateAddresses: choice(.webhooksPrivateAddresses, ["refuse", "allow"]) == "allow",
-            mailConnections: int(.mailConnections, in: 1...32, or: 4) ?? 4,
+            mailConnections: int(.mailConnections),
             proxy: outboundProxy(),
             incidentWebhook: provider(.incidentsWebhook),
-            incidentGraceSeconds: int(.incidentsGraceSeconds, in: 5...3_600, or: 300) ?? 300
+            incidentGraceSeconds: int(.incidentsGraceSeconds)
         )
         if settings.value(.notificationsSecrets) == nil {
             let user = [SettingName.mailURL, .smsURL, .pushURL].first { settings.value($0) != nil }

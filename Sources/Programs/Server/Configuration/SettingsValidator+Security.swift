@@ -6,13 +6,13 @@ extension SettingsValidator {
         policy.declinesPerUser = optionalLimit(.securityDeclinesPerUser)
         policy.declinesPerAddress = optionalLimit(.securityDeclinesPerAddress)
         policy.unconfirmedPerDay =
-            int(.notificationsUnconfirmedPerDay, in: 0...1_000_000, or: policy.unconfirmedPerDay) ?? 0
+            int(.notificationsUnconfirmedPerDay)
         policy.listsApprovedOnly = listing() == "approved"
         return policy
     }
 
     private mutating func optionalLimit(_ name: SettingName) -> Int? {
-        settings.value(name) == nil ? nil : int(name, in: 1...1_000_000)
+        settings.value(name) == nil ? nil : int(name)
     }
 
     private mutating func listing() -> String {

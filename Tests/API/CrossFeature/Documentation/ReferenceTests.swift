@@ -23,7 +23,7 @@ import Testing
             Set these [for the cluster](../operating/configuration.md#change-settings-at-run-time) or, except for
             `effects`, `site.organization` and `site.operator`, in a node's options, environment or file. The cluster's
             value overrides a node's. A daily limit of 0 allows nothing.
-            [Configuration](../operating/configuration.md#startup-settings) lists the settings that need a restart.
+            [Startup settings](startup-settings.md) lists the settings that need a restart.
 
             \(ReferencePage.table(["setting", "default", "values", "meaning"], dynamic))
             """

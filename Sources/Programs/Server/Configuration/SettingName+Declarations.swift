@@ -1,0 +1,27 @@
+import ArgumentParser
+import Domain
+
+/// A name is declared either by a ``StartupSetting`` or, if it can change at run time, by a capability.
+extension SettingName {
+    private var startupSetting: StartupSetting? { StartupSetting.all.first { $0.name == self } }
+
+    private var runTimeSetting: (any AnySetting)? { CapabilitySettings.all.first { $0.name == rawValue } }
+
+    /// The range and the default of an integer setting.
+    var integerRule: (range: ClosedRange<Int>, fallback: Int?) {
+        if case .integer(let range, let fallback) = startupSetting?.form { return (range, fallback) }
+        guard let setting = runTimeSetting, case .integer(let range) = setting.form,
+            case .integer(let fallback) = setting.encodedDefault
+        else { preconditionFailure("\(rawValue) is not declared as an integer") }
+        return (range, fallback)
+    }
+
+    /// The help of the setting's option.
+    var help: ArgumentHelp {
+        guard let setting = startupSetting else {
+            return ArgumentHelp(runTimeSetting?.summary ?? "", valueName: "value")
+        }
+        let defaultNote = setting.defaultText.map { " Default: \($0)." } ?? ""
+        return ArgumentHelp(setting.summary + defaultNote, valueName: setting.valueName)
+    }
+}
