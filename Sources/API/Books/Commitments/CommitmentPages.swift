@@ -177,9 +177,15 @@ struct CommitmentPages: PageGroup {
             var link: String?
         }
 
+        /// A promise that the payment can pay.
+        struct Choice: Sendable {
+            let line: Line
+            let isTicked: Bool
+        }
+
         let party: Row
         let currency: String
-        let takesPayment: Bool
+        let choices: [Choice]
         let offersReceipt: Bool
         let takesAddress: Bool
         let asksPostmark: Bool
@@ -210,10 +216,14 @@ struct CommitmentPages: PageGroup {
         let likely = try await platform.commitments
             .likelyGifts(of: found.own.id, at: event.id, matching: search, for: call.user())
         func text(_ amount: Int64) -> String { MoneyText.short(Money(amount, event.currency)) }
+        // A refused payment keeps its ticks. Otherwise, every open promise is ticked.
+        let isPaymentSent = !call.request.isRead && form.text("step") == nil && form.text("writeOff") == nil
         let view = One(
             party: row,
             currency: event.currency.code,
-            takesPayment: row.lines.contains(where: \.takesPayment),
+            choices: row.lines.filter(\.takesPayment).map { line in
+                One.Choice(line: line, isTicked: isPaymentSent ? form.isTicked("commitment-\(line.id)") : line.isOpen)
+            },
             offersReceipt: found.person.email != nil && platform.guests.hasMail,
             takesAddress: found.person.promiser.isAddressChangeable,
             asksPostmark: try await platform.receipts.asksPostmark(of: event.organizationID),
@@ -320,6 +330,11 @@ struct CommitmentPages: PageGroup {
             }
             return
         }
+        if Self.ticksUndonePromise(call.form, of: found), !Row(found).lines.contains(where: \.takesPayment) {
+            let notice =
+                "Nothing was recorded, because the promise has been undone. Enter the money under “Record a gift”."
+            throw FormRejection(form: call.form.withNotice(notice), status: 409)
+        }
         var entered = try call.read { Self.payment(&$0, of: found) }
         if let id = try await donorQuestion(found, at: event, call)?.answer(in: call.form)
             ?? call.form.donor("name")?.id
@@ -335,10 +350,13 @@ struct CommitmentPages: PageGroup {
         }
     }
 
+    private static func ticksUndonePromise(_ form: Form, of found: CommitmentStatement) -> Bool {
+        found.own.commitments.contains { $0.status == .undone && form.isTicked("commitment-\($0.id)") }
+    }
+
     private static func payment(_ form: inout Form, of found: CommitmentStatement) -> Commitments.OfflinePayment {
         let chosen = found.lines.filter { [form] in form.isTicked("commitment-\($0.commitment.id)") }
-        let hasUndone = found.own.commitments.contains { $0.status == .undone && form.isTicked("commitment-\($0.id)") }
-        if hasUndone {
+        if ticksUndonePromise(form, of: found) {
             let advice = "A promise that you ticked has been undone meanwhile. Please check the ticks and the amount."
             form.refuse("commitments", "What it pays", advice)
         } else if chosen.isEmpty {

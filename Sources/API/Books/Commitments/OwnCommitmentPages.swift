@@ -84,7 +84,7 @@ struct OwnCommitmentPages: SimplePageGroup {
             lines: found.statement.lines.compactMap { Self.line($0.commitment, $0.balance, in: own.currency) },
             back: found.statement.person.promiser.place?.pagePath,
             isShared: found.isHeldByAnother,
-            showsName: found.showsName,
+            showsName: call.form.text("step") == "consent" ? call.form.isTicked("public") : found.showsName,
             isSaved: call.request.isRead && call.query["saved"] != nil
         )
         guard let payment = found.payment else {

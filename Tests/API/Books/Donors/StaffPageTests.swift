@@ -78,6 +78,7 @@ import Testing
             _ = try await scene.client.send(.put, paddle, as: scene.tess, body: #"{"paddle": 7}"#)
             let kept = try await scene.post(event + "/commitments", #"{"paddle": 7, "amount": 500}"#).json
             let undone = try await scene.create(event + "/commitments", #"{"paddle": 7, "amount": 300}"#)
+            let unticked = try await scene.create(event + "/commitments", #"{"paddle": 7, "amount": 1000}"#)
             let browser = try await scene.browser()
             var form = try await browser.open("/organize/\(scene.event)/commitments/\(kept["promiserId"].plain)").form()
             form.fields["writeOff"] = nil
@@ -85,8 +86,17 @@ import Testing
                 "commitment-\(kept["id"].plain)": "yes", "commitment-\(undone)": "yes", "name": "Grace Hopper",
                 "method": "cash", "date": "2031-03-10",
             ]) { $1 }
+            form.fields["commitment-\(unticked)"] = nil
             try await scene.create(event + "/commitments/\(undone)/undo")
-            try await browser.send(form).text.expect(has: "has been undone meanwhile")
+            let refused = try await browser.send(form)
+            refused.text.expect(has: "has been undone meanwhile")
+            refused.html.expect(
+                has: #"name="commitment-\#(kept["id"].plain)" value="yes" checked"#,
+                #"name="commitment-\#(unticked)" value="yes">"#
+            )
+
+            for id in [kept["id"].plain, unticked] { try await scene.create(event + "/commitments/\(id)/undo") }
+            try await browser.send(form).text.expect(has: "Nothing was recorded", lacks: "check the ticks")
             try await expectEqual(scene.items("/gifts").count, 0)
         }
     }
