@@ -79,6 +79,7 @@ import Testing
             let named = try await browser.send(form, ["guest3-last": "Quinn"])
             expectEqual(named.status, 409)
             expectContains(named.text, "a ticket that you changed is no longer valid")
+            named.text.expect(has: "This order has no valid tickets left.", lacks: "Fill in what you know")
             let sent = try await browser.send(form, ["resend": party.tickets[1]])
             expectEqual(sent.status, 409)
             expectContains(sent.text, "you can no longer send this ticket")

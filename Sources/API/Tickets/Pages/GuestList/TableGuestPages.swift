@@ -64,7 +64,7 @@ struct TableGuestPages: SimplePageGroup {
             eventName: event.details.name,
             rows: rows,
             sent: sent == 0 ? nil : tr(sent, "{n} guest has their ticket.", "{n} guests have their tickets."),
-            done: call.request.isRead ? call.query["done"].flatMap { done[$0] } : nil,
+            done: call.request.isRead && !rows.isEmpty ? call.query["done"].flatMap { done[$0] } : nil,
             back: "/reservations/\(id)"
         )
         return .page("table-guests", view, title: tr("Name your guests"), form: form)
