@@ -10,7 +10,7 @@ import Testing
         let rows = StartupSetting.all.sorted { $0.name.rawValue < $1.name.rawValue }.map { setting in
             var values = setting.valueName.replacing("|", with: ", ")
             if case .integer(let range, _) = setting.form { values = "\(range.lowerBound) to \(range.upperBound)" }
-            let absent = if case .optional = setting.form { "none" } else { "required" }
+            let absent = setting.isRequired ? "required" : "none"
             return ["`\(setting.name.rawValue)`", setting.defaultText ?? absent, values, setting.summary]
         }
         try ReferencePage("startup-settings").expect(

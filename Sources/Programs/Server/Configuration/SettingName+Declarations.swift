@@ -19,9 +19,14 @@ extension SettingName {
     /// The help of the setting's option.
     var help: ArgumentHelp {
         guard let setting = startupSetting else {
-            return ArgumentHelp(runTimeSetting?.summary ?? "", valueName: "value")
+            return ArgumentHelp(runTimeSetting.map { "\($0.summary) It \($0.rule)." } ?? "", valueName: "value")
         }
-        let defaultNote = setting.defaultText.map { " Default: \($0)." } ?? ""
-        return ArgumentHelp(setting.summary + defaultNote, valueName: setting.valueName)
+        var sentences = [setting.summary]
+        if case .integer(let range, _) = setting.form {
+            sentences.append("From \(range.lowerBound) to \(range.upperBound).")
+        }
+        if let text = setting.defaultText { sentences.append("Default: \(text).") }
+        if setting.isRequired { sentences.append("Required.") }
+        return ArgumentHelp(sentences.joined(separator: " "), valueName: setting.valueName)
     }
 }

@@ -5,8 +5,7 @@ extension SettingsValidator {
         var policy = SecurityPolicy()
         policy.declinesPerUser = optionalLimit(.securityDeclinesPerUser)
         policy.declinesPerAddress = optionalLimit(.securityDeclinesPerAddress)
-        policy.unconfirmedPerDay =
-            int(.notificationsUnconfirmedPerDay)
+        policy.unconfirmedPerDay = int(.notificationsUnconfirmedPerDay)
         policy.listsApprovedOnly = listing() == "approved"
         return policy
     }

@@ -245,7 +245,10 @@ extension StartupSetting {
             .twilioAccount,
             "sid",
             .optional,
-            "The SID of the Twilio account that sends text messages, in place of `sms.url`: `AC…`."
+            """
+            The SID of the Twilio account that sends text messages, `AC…`. Set it together with `twilio.from` and \
+            `twilio.secrets`, in place of `sms.url`.
+            """
         ),
         Self(
             .twilioFrom,

@@ -25,6 +25,13 @@ struct StartupSetting {
         self.summary = summary
     }
 
+    var isRequired: Bool {
+        switch form {
+        case .required, .integer(_, nil): true
+        default: false
+        }
+    }
+
     var defaultText: String? {
         switch form {
         case .required, .optional: nil
