@@ -17,6 +17,7 @@ extension QueryFixture {
     func buildIndexes() async throws {
         let wanted = [
             "sale-times", "orders-of-events", "order-chargebacks", "recurring-gifts-by-start", "offline-gift-returns",
+            "event-bookings",
         ]
         var backfills = Backfills(database, capabilities: Capabilities.all)
         let others = try await backfills.statuses().map(\.backfill.name).filter { !wanted.contains($0) }

@@ -104,12 +104,12 @@ import Testing
                 }
             }
         }
-        // Every twentieth payment is for the well. Many are returned, each long after its own day.
+        // Five early payments are for the well. Many are returned, each long after its own day.
         let start = world.model.estimatedNow.instant.utcDay.adding(days: -400)
         func recordPayments(_ steps: Range<Int>) async throws {
             for step in steps {
-                let seat = seats[step % 20 == 0 ? 1 : 0]
-                let day = start.adding(days: step)
+                let seat = seats[step % 20 == 0 && step < 100 ? 1 : 0]
+                let day = start.adding(days: min(step, 100))
                 let gift = try await world.recordCheque(100, to: seat.event, on: day.description)
                 let order = try await world.order(seat, .offline(cheque(40, on: day)))
                 guard step % 4 < 2 else { continue }
@@ -119,7 +119,7 @@ import Testing
                 try await change(order.id, payback)
             }
         }
-        let tables = ["all_donations", "all_refunds", "all_sales", "sales"]
+        let tables = ["all_donations", "all_refunds", "all_sales", "sales", "books"]
         let filters = [" where event = 'Well'", Self.period, Self.period + " and event = 'Well'"]
         let queries = tables.flatMap { table in filters.map { "select id, at, event from \(table)" + $0 } }
         func scope(fromDay day: Int) -> QueryScope {
@@ -133,14 +133,20 @@ import Testing
         try await recordPayments(0..<60)
         try await expectResultsOfFullScans()
         try await world.buildIndexes()
-        try await recordPayments(60..<160)
+        try await recordPayments(60..<100)
         try await expectResultsOfFullScans()
 
+        // The later payments are for another event and another period. They fall on few days, because the books read
+        // the sums of each day.
+        let early = scope(fromDay: 29)
+        var before: [Int] = []
         for query in queries {
-            let scope = scope(fromDay: 29)
-            try await expect(!world.rows(query, scope).isEmpty, "\(query)")
-            let full = try await world.rowsRead(query + QueryFixture.fullScan, scope)
-            try await expectComparison(world.rowsRead(query, scope), <, full / 3, "\(query)")
+            try await expect(!world.rows(query, early).isEmpty, "\(query)")
+            before.append(try await world.rowsRead(query, early))
+        }
+        try await recordPayments(100..<220)
+        for (query, reads) in zip(queries, before) {
+            try await expectComparison(world.rowsRead(query, early), <, reads + 30, "\(query)")
         }
         try await world.verify()
     }

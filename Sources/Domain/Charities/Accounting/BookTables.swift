@@ -12,6 +12,7 @@ extension Table {
     static let depositedGifts = Table.extended(166)
     static let bookingSums = Table.extended(175)
     static let dailyBookings = Table.extended(176)
+    static let eventBookings = Table.extended(416)
     static let ledgerCheckpoints = Table.extended(177)
     static let ledgerSegments = Table.extended(178)
 }
@@ -127,6 +128,22 @@ extension Booking: TableRecord {
         record: { try BookKeys.booking($0.number(at: 16), of: OrganizationID($0.number(at: 0))) }
     )
 
+    static let byEvent = TableIndex<Self>(
+        .eventBookings,
+        "event-bookings",
+        key: "organization │ event │ booking day │ offline gift or deposit",
+        backfill: Backfill("event-bookings", since: 9),
+        entries: { booking in
+            let list = Table.eventBookings.rows(ownedBy: booking.organization)
+            let keys = booking.lines.compactMap { line in
+                line.event.map { list.appending($0).appending(UInt64(clamping: line.bookedOn.daysSince1970)) }
+            }
+            var seen: Set<[UInt8]> = []
+            return keys.filter { seen.insert($0.bytes).inserted }.map { IndexEntry($0.appending(booking.subject)) }
+        },
+        record: { try BookKeys.booking($0.number(at: 24), of: OrganizationID($0.number(at: 0))) }
+    )
+
     static let table = RecordTable<Self>(
         TableDeclaration(
             .bookings,
@@ -135,7 +152,7 @@ extension Booking: TableRecord {
             value: .record(Self.self),
             personalData: BookTables.references
         ),
-        indexes: [byLastDay, byDay],
+        indexes: [byLastDay, byDay, byEvent],
         key: { BookKeys.booking($0.subject, of: $0.organization) }
     )
 }

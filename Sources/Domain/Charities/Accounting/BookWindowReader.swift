@@ -165,7 +165,7 @@ private struct BookWindowReader: BookEntrySource {
                 entries.append(BookEntry(kind, line, origin: .offlineGift(gift)))
             }
         }
-        try await offline.forEachBooking(on: days) { booking, day in
+        try await offline.forEachBooking(on: days, of: selection.events) { booking, day in
             entries += booking.record.entries(on: day, storedAt: booking.version.instant)
         }
         return entries

@@ -120,18 +120,43 @@ struct OfflineLines: Sendable {
     }
 
     /// Visits a booking once for each day of a range on which it has lines.
-    func forEachBooking(on days: ClosedRange<Int>, _ body: (Stored<Booking>, _ day: Int) -> Void) async throws {
-        let list = Table.dailyBookings.rows(ownedBy: organization)
-        let range = KeyRange(
-            list.appending(UInt64(days.lowerBound)).bytes,
-            list.appending(UInt64(days.upperBound) + 1).bytes
-        )
-        try await snapshot.forEachPage(in: [range]) { entries in
-            let listed = try entries.map { try ScannedEntry($0) }
-            let keys = try listed.map { BookKeys.booking(try $0.number(at: 16), of: organization) }
-            let bookings: [Stored<Booking>] = try await snapshot.records(at: keys)
-            for (entry, booking) in zip(listed, bookings) { body(booking, Int(clamping: try entry.number(at: 8))) }
+    ///
+    /// - Parameter events: If set, a day on which a booking has no line of these events may be skipped.
+    func forEachBooking(
+        on days: ClosedRange<Int>,
+        of events: Set<EventID>? = nil,
+        _ body: (Stored<Booking>, _ day: Int) -> Void
+    ) async throws {
+        var lists = [Table.dailyBookings.rows(ownedBy: organization)]
+        var dayOffset = 8
+        if let events, try await snapshot.isReadable(Booking.byEvent) {
+            lists = events.sorted().map { Table.eventBookings.rows(ownedBy: organization).appending($0) }
+            dayOffset = 16
         }
+        let ranges = lists.map {
+            KeyRange($0.appending(UInt64(days.lowerBound)).bytes, $0.appending(UInt64(days.upperBound) + 1).bytes)
+        }
+        var visited: Set<BookingDay> = []
+        try await snapshot.forEachPage(in: ranges) { entries in
+            // A booking can have lines of several events on one day.
+            let listed = try entries.map { try BookingDay(ScannedEntry($0), at: dayOffset) }
+                .filter { lists.count == 1 || visited.insert($0).inserted }
+            let keys = listed.map { BookKeys.booking($0.subject, of: organization) }
+            let bookings: [Stored<Booking>] = try await snapshot.records(at: keys)
+            for (entry, booking) in zip(listed, bookings) { body(booking, entry.day) }
+        }
+    }
+}
+
+/// The end of a key in ``Booking/byDay`` or ``Booking/byEvent``.
+private struct BookingDay: Hashable {
+    let day: Int
+    let subject: UInt64
+
+    /// - Parameter offset: The position of the day in the key.
+    init(_ entry: ScannedEntry, at offset: Int) throws {
+        day = Int(clamping: try entry.number(at: offset))
+        subject = try entry.number(at: offset + 8)
     }
 }
 

@@ -4,8 +4,8 @@ import KVStore
 
 /// Reads some of an organization's offline gifts by ascending id.
 ///
-/// The scan first collects the ids from parts of the indexes by event and day, and then reads those gifts. Its rows have the order
-/// of a scan of all gifts, so a cursor of either scan is valid for the other.
+/// The scan first collects the ids from parts of the indexes by event and day, and then reads those gifts. Its rows
+/// have the order of a scan of all gifts, so a cursor of either scan is valid for the other.
 struct OfflineGiftScan: Sendable {
     /// Bounds the entries of one step, together with ``limit``.
     private static let rangesPerStep = 16

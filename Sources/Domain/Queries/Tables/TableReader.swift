@@ -118,9 +118,7 @@ struct TableReader: Sendable {
     private mutating func nextOfBooks(events: [EventID: String]) async throws -> [[QueryValue]] {
         if books == nil {
             var wanted = bookSelection
-            if !selection.includesAllEvents {
-                wanted.events = Set(events.filter { selection.includes($0, named: $1) }.keys)
-            }
+            wanted.events = selection.events(among: events).map(Set.init)
             books = try await BookScan(wanted, pageSize: limits.scanEntries, open: openBooks)
         }
         guard let (entries, next) = try await books?.page(after: position.inBooks) else { return [] }
