@@ -147,7 +147,7 @@ def test_an_admin_and_their_keys_are_removed_at_the_reserve(cluster):
     key = admin.must("POST", "/v1/api-keys", {"name": "deploy", "scopes": ["cluster"]})
     program = Client(cluster, key["secret"])
     reach("reserve", 220, *cluster)
-    for command in ("role ada donor", "sign-out ada", "block ada", "erase ada --yes"):
+    for command in ("role ada donor", "sign-out ada", "block ada --keep-keys", "erase ada --yes"):
         cluster.run(f"galactl user {command}", words="deploy")
     program.must("GET", "/v1/cluster")
     cluster.run(f"galactl user erase {ada.id} --yes --revoke-keys", words=f"API key {key['id']} is revoked")
