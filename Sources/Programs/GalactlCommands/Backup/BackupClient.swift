@@ -181,6 +181,8 @@ final class BackupClient: FollowedCluster {
         var hasResponse: Bool { current.withLock { $0 != nil } }
         repeat {
             let first = current.withLock { $0 } ?? 0
+            // The nodes open at different moments after a restore or a migration, so another one may serve already.
+            var refusalOfClosedNode: Failure?
             for index in cluster.endpoints.indices.map({ ($0 + first) % cluster.endpoints.count }) {
                 let endpoint = cluster.endpoints[index]
                 do {
@@ -195,7 +197,11 @@ final class BackupClient: FollowedCluster {
                     if response.status < 400 { return response }
                     let advice = cluster.advice(for: response.status)
                     failure = .failed("\(endpoint): \(ClusterConnection.problem(response))\(advice)")
-                    if let final = Self.finalError(response, failure) { throw final }
+                    if Self.isClosed(response) {
+                        refusalOfClosedNode = failure
+                    } else if let final = Self.finalError(response, failure) {
+                        throw final
+                    }
                 } catch  where !(error is Failure || error is SnapshotExpired) {
                     // The node or its proxy has responded, so the outage may be short.
                     if error is UnrecognizedResponse || error is RenewalUnavailable {
@@ -204,17 +210,26 @@ final class BackupClient: FollowedCluster {
                     failure = .unreachable("\(endpoint): \(ClusterConnection.text(error))")
                 }
             }
+            if let refusalOfClosedNode { throw refusalOfClosedNode }
             if hasResponse { try await Task.sleep(for: Self.retryDelay) }
         } while hasResponse && ContinuousClock.now < deadline
         throw failure
     }
 
+    private static func isClosed(_ response: ClusterConnection.Response) -> Bool {
+        ["restoring", "migrating"].contains(code(of: response))
+    }
+
+    private static func code(of response: ClusterConnection.Response) -> String? {
+        struct Problem: Decodable { let code: String }
+        return try? response.decoded(Problem.self).code
+    }
+
     /// Returns nil if the request may succeed later.
     private static func finalError(_ response: ClusterConnection.Response, _ failure: Failure) -> (any Error)? {
-        struct Problem: Decodable { let code: String }
-        switch (response.status, try? response.decoded(Problem.self).code) {
+        switch (response.status, code(of: response)) {
         case (410, _): return SnapshotExpired()
-        case (_, "restoring"), (_, "migrating"), (_, "disk-full"): return failure
+        case (_, "disk-full"): return failure
         case (408, _), (429, _), (502...504, _): return nil
         default: return failure
         }
