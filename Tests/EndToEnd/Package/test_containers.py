@@ -21,7 +21,8 @@ from machine import do, make_base
 from node_api import Site
 from pages import blocks
 
-SETTINGS = "GALA_SECURITY_TOKEN_SECONDS=1800\nGALA_INBOUND_SECRETS=/etc/gala/inbound.json\n"
+# The lines are sorted, because a ConfigMap of Kubernetes keeps no other order.
+SETTINGS = "GALA_INBOUND_SECRETS=/etc/gala/inbound.json\nGALA_SECURITY_TOKEN_SECONDS=1800\n"
 SECRET = {"secrets": [random_key()]}
 
 
