@@ -245,7 +245,8 @@ def test_running_api_servers_follow_a_restore(host, store, plane, options):
     store.cluster.kill()
 
     store.cluster = store.configure("restored").start("--bootstrap", "--restore", probe="/livez")
-    store.cluster.galactl("backup", "restore", host.directory / "backup")
+    # The earlier kills have moved cluster time some seconds ahead, so the backup can be newer than the clock.
+    store.cluster.galactl("backup", "restore", host.directory / "backup", "--advance-clock")
     for process in [*store.cluster, *plane.servers]:
         process.wait_until_ready()
     store.cluster.run(example("kubernetes.md", "After a restore or recovery", {}))
