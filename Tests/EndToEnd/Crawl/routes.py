@@ -11,7 +11,9 @@ MATRIX = HERE.parents[1] / "Support/PageAccess/pages.txt"
 NOT_A_PAGE = re.compile(r"\.\w+$|/(live|feed|offers|total|logo|export|file|door/list|paddles/name)$|/(files|pictures)/")
 # The pages that have the organizer's menus.
 WORKSPACE = re.compile(r"/(organize|organizations|dashboards|dispatch|reports|reports/of|report-\w+)/\*")
-ORGANIZERS = re.compile(r"/(organiz|dashboards|dispatch|report|meetings|webhooks|embed|c/)|.*/(door|paddles|screen|history)")
+ORGANIZERS = re.compile(
+    r"/(organiz|dashboards|dispatch|report|meetings|webhooks|embed|c/)|.*/(door|paddles|screen|history)"
+)
 
 
 def rows(file):
