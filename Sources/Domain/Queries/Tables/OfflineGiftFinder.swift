@@ -36,7 +36,9 @@ struct OfflineGiftFinder: Sendable {
         var readsGifts = table != .allRefunds
         var readsReturns = table != .allGifts
         if readsReturns, try await !snapshot.isReadable(OfflineGift.byReturn) {
-            (period, readsGifts, readsReturns) = (.all, true, false)
+            period = .all
+            readsGifts = true
+            readsReturns = false
         }
         if readsGifts, period == .all, selection.includesAllEvents {
             return .forward(GiftScan.offlineGifts(of: organization), after: after, limit: limit)

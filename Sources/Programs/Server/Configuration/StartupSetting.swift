@@ -1,7 +1,7 @@
 /// Describes a setting that a node reads only at startup.
 ///
-/// `gala serve --help` and `docs/reference/startup-settings.md` show the description, and ``SettingsValidator`` takes an
-/// integer's range and default from it.
+/// `gala serve --help` and `docs/reference/startup-settings.md` show the description, and ``SettingsValidator`` takes
+/// an integer's range and default from it.
 struct StartupSetting {
     enum Form {
         case required
