@@ -1,4 +1,5 @@
 import GalaClient
+import NIOConcurrencyHelpers
 import TestAssertions
 import Testing
 
@@ -10,7 +11,13 @@ import Testing
     ) async throws {
         let problem = #"{"type": "urn:gala:problem:\#(code)", "code": "\#(code)", "title": "Closed."}"#
         let closed = try ScriptedNode { _ in (503, problem) }
-        let open = try ScriptedNode { _ in (200, "{}") }
+        let wasBusy = NIOLockedValueBox(false)
+        let open = try ScriptedNode { _ in
+            wasBusy.withLockedValue { wasBusy in
+                defer { wasBusy = true }
+                return wasBusy ? (200, "{}") : (503, #"{"code": "no-leader", "title": "No leader."}"#)
+            }
+        }
         defer { for node in [closed, open] { node.end() } }
         func connect(to nodes: ScriptedNode...) -> ClusterConnection {
             ClusterConnection(endpoints: nodes.map(\.endpoint), token: "token", credentials: nil, timeoutSeconds: 10)
@@ -19,11 +26,12 @@ import Testing
         let both = connect(to: closed, open)
         await expectNoThrow { try await BackupClient(both).checkAccess() }
         await both.close()
-        expectEqual([closed.received.count, open.received.count], [1, 1])
+        expectEqual(open.received.count, 2)
 
+        let before = closed.received.count
         let one = connect(to: closed)
         await expectThrows(Failure.self) { try await BackupClient(one).checkAccess() }
         await one.close()
-        expectEqual(closed.received.count, 2, "the request is not repeated")
+        expectEqual(closed.received.count, before + 1, "the request is not repeated")
     }
 }

@@ -182,7 +182,7 @@ final class BackupClient: FollowedCluster {
         repeat {
             let first = current.withLock { $0 } ?? 0
             // The nodes open at different moments after a restore or a migration, so another one may serve already.
-            var refusalOfClosedNode: Failure?
+            var closedNodes = 0
             for index in cluster.endpoints.indices.map({ ($0 + first) % cluster.endpoints.count }) {
                 let endpoint = cluster.endpoints[index]
                 do {
@@ -198,7 +198,7 @@ final class BackupClient: FollowedCluster {
                     let advice = cluster.advice(for: response.status)
                     failure = .failed("\(endpoint): \(ClusterConnection.problem(response))\(advice)")
                     if Self.isClosed(response) {
-                        refusalOfClosedNode = failure
+                        closedNodes += 1
                     } else if let final = Self.finalError(response, failure) {
                         throw final
                     }
@@ -210,7 +210,7 @@ final class BackupClient: FollowedCluster {
                     failure = .unreachable("\(endpoint): \(ClusterConnection.text(error))")
                 }
             }
-            if let refusalOfClosedNode { throw refusalOfClosedNode }
+            if closedNodes == cluster.endpoints.count { throw failure }
             if hasResponse { try await Task.sleep(for: Self.retryDelay) }
         } while hasResponse && ContinuousClock.now < deadline
         throw failure
