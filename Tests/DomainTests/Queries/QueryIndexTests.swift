@@ -109,7 +109,7 @@ import Testing
         func recordPayments(_ steps: Range<Int>) async throws {
             for step in steps {
                 let seat = seats[step % 20 == 0 && step < 100 ? 1 : 0]
-                let day = start.adding(days: min(step, 100))
+                let day = start.adding(days: step < 160 ? min(step, 100) : -100)
                 let gift = try await world.recordCheque(100, to: seat.event, on: day.description)
                 let order = try await world.order(seat, .offline(cheque(40, on: day)))
                 guard step % 4 < 2 else { continue }
@@ -126,7 +126,8 @@ import Testing
             world.scope(from: NamedTimeZone.utc.startOfDay(start.adding(days: day)), days: 12)
         }
         func expectResultsOfFullScans() async throws {
-            for query in queries {
+            let ofBoth = tables.map { "select id, at, event from \($0) where event in ('Well', 'Roof')" }
+            for query in queries + ofBoth {
                 for day in [0, 29, 60] { try await world.expectResultOfFullScan(query, scope(fromDay: day)) }
             }
         }
@@ -136,8 +137,8 @@ import Testing
         try await recordPayments(60..<100)
         try await expectResultsOfFullScans()
 
-        // The later payments are for another event and another period. They fall on few days, because the books read
-        // the sums of each day.
+        // The later payments are for another event, and dated before or after the period. They fall on few days, because
+        // the books read the sums of each day.
         let early = scope(fromDay: 29)
         var before: [Int] = []
         for query in queries {
@@ -146,8 +147,10 @@ import Testing
         }
         try await recordPayments(100..<220)
         for (query, reads) in zip(queries, before) {
-            try await expectComparison(world.rowsRead(query, early), <, reads + 30, "\(query)")
+            let full = try await world.rowsRead(query + QueryFixture.fullScan, early)
+            try await expectComparison(world.rowsRead(query, early), <, min(reads + 30, full / 3), "\(query)")
         }
+        try await expectResultsOfFullScans()
         try await world.verify()
     }
 
