@@ -14,8 +14,8 @@ struct Serve: AsyncParsableCommand {
             With --bootstrap and GALA_ADMIN_PASSWORD, a missing accounts file is created with the account "admin" and \
             that password. On a node without peers, a missing token keys file is created too.
 
-            A value that is stored with `galactl config set` overrides all of these. Settings of meetings, support, \
-            reports and analytics, which `galactl config get NAME` explains:
+            For a setting that can change at run time, a value that is stored with `galactl config set` overrides all \
+            of these. `galactl config get --all` lists such settings. They also have these options:
 
             \(CapabilitySettings.help)
             """

@@ -1,3 +1,4 @@
+import API
 import ArgumentParser
 import Domain
 
@@ -19,7 +20,8 @@ extension SettingName {
     /// The help of the setting's option.
     var help: ArgumentHelp {
         guard let setting = startupSetting else {
-            return ArgumentHelp(runTimeSetting.map { "\($0.summary) It \($0.rule)." } ?? "", valueName: "value")
+            let text = runTimeSetting.map { "\($0.summary) The value \($0.rule). Default: \($0.encodedDefault.typed)." }
+            return ArgumentHelp(text ?? "", valueName: "value")
         }
         var sentences = [setting.summary]
         if case .integer(let range, _) = setting.form {

@@ -42,7 +42,7 @@ extension StartupSetting {
         Self(
             .nodeJoin,
             "true|false",
-            .defaults(to: "false"),
+            .defaults(to: "`false`"),
             "Whether the node was added to a running cluster. `galactl node join` and `replace` set it."
         ),
         Self(
@@ -118,7 +118,7 @@ extension StartupSetting {
             "number",
             .integer(PartitionLayout.counts, default: PartitionLayout.usualCount),
             """
-            The number of partitions of a new cluster. Use 4 for three nodes, and 8 for up to seven. An existing \
+            The number of partitions of a new cluster. Use 4 for three nodes, and 8 for up to seven nodes. An existing \
             cluster ignores it.
             """
         ),
@@ -177,7 +177,7 @@ extension StartupSetting {
         Self(
             .siteEnabled,
             "true|false",
-            .defaults(to: "true"),
+            .defaults(to: "`true`"),
             """
             Whether the node serves the site. With `false`, it serves only the key-value service and the console.
             """
@@ -195,7 +195,7 @@ extension StartupSetting {
         Self(
             .mailTLS,
             "required|none",
-            .defaults(to: "required"),
+            .defaults(to: "`required`"),
             "`none` disables the encryption of mail. It is allowed only for a loopback address."
         ),
         Self(
@@ -303,7 +303,7 @@ extension StartupSetting {
         Self(
             .webhooksPrivateAddresses,
             "refuse|allow",
-            .defaults(to: "refuse"),
+            .defaults(to: "`refuse`"),
             """
             With `allow`, webhook URLs and Web Push endpoints may point to private and loopback addresses, and may \
             use `http:`.
@@ -336,7 +336,7 @@ extension StartupSetting {
         Self(
             .gatewayMethods,
             "list",
-            .defaults(to: "card"),
+            .defaults(to: "`card`"),
             "The methods for one-time payments, such as `card,paypal,ideal`. The list must include `card`."
         ),
         Self(
