@@ -59,8 +59,8 @@ def test_cluster_time_follows_a_jump_of_all_clocks_only_after_confirmation(clust
         user = Client(cluster).sign_in("user0")
         return user.call("GET", "/v1/donations/" + user.must("POST", "/v1/donations", gift(cause, 1), key=key)["id"])
 
-    def days_ahead(donation):
-        created = datetime.datetime.fromisoformat(donation["createdAt"])
+    def days_ahead(record):
+        created = datetime.datetime.fromisoformat(record["createdAt"])
         return round((created.timestamp() - time.time()) / 86_400)
 
     first = give("before the jump")
@@ -74,7 +74,11 @@ def test_cluster_time_follows_a_jump_of_all_clocks_only_after_confirmation(clust
     today = datetime.datetime.now(datetime.UTC).date()
     cluster.run(manual("Clocks", {"2027-01-04": today})[0], code=1, words="another date")
     assert give("before the jump")["id"] == first["id"], "a repeated request has donated again"
-    assert days_ahead(give("during the jump")) == 0, "cluster time has followed the clocks"
+    user = Client(cluster).sign_in("user0")
+    refusal = user.send("POST", "/v1/donations", gift(cause, 1), key="during the jump").expect(503)
+    assert refusal.json["code"] == "date-unconfirmed", "a payment does not wait for the date"
+    event = user.must("POST", "/v1/events", {"name": "Roofs", "currency": "USD"}, key="event during the jump")
+    assert days_ahead(event) == 0, "cluster time has followed the clocks"
     restart(cluster, days=0)
     await_health(cluster)
     assert days_ahead(give("after the jump")) == 0, "cluster time has stayed ahead"
