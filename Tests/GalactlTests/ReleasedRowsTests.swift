@@ -162,6 +162,7 @@ import Testing
             refunded.refunds = [.init(date: offline.date, amount: 1, recordedAt: now)]
             refunded.refunds[0].isByHand = true
             try await txn.save(refunded, replacing: offline)
+            try await txn.insert(Booking(refunded.id, of: refunded.organization, refunded.bookLines))
         }
     }
 
