@@ -77,8 +77,8 @@ def test_cluster_time_follows_a_jump_of_all_clocks_only_after_confirmation(clust
     user = Client(cluster).sign_in("user0")
     refusal = user.send("POST", "/v1/donations", gift(cause, 1), key="during the jump").expect(503)
     assert refusal.json["code"] == "date-unconfirmed", "a payment does not wait for the date"
-    event = user.must("POST", "/v1/events", {"name": "Roofs", "currency": "USD"}, key="event during the jump")
-    assert days_ahead(event) == 0, "cluster time has followed the clocks"
+    case = user.must("POST", "/v1/support/cases", {"subject": "My gift", "text": "Why does it wait?"}, key="case")
+    assert days_ahead(case) == 0, "cluster time has followed the clocks"
     restart(cluster, days=0)
     await_health(cluster)
     assert days_ahead(give("after the jump")) == 0, "cluster time has stayed ahead"
