@@ -92,8 +92,8 @@ extension OfflineGift: TableRecord {
         record: DonorKeys.gift(listedIn:)
     )
 
-    /// Lists a gift under the day of its bounce and of each of its refunds. The books list these under the days on which
-    /// they are booked, and those differ from their own days in a closed month.
+    /// Lists a gift under the day of its bounce and of each of its refunds. The books list these under the days on
+    /// which they are booked, and those differ from their own days in a closed month.
     package static let byReturn = TableIndex<OfflineGift>(
         .offlineGiftIndexes,
         "offline-gift-returns",

@@ -58,7 +58,7 @@ package struct BookSelection: Sendable {
     package var includesRebookedSales = false
     /// Nil for all entries, also those without a fund.
     package var fund: Fund?
-    /// Those of the organization's events whose entries are needed. Nil for all entries, also those without an event.
+    /// The events whose entries are needed. Nil for all entries, also those without an event.
     package var events: Set<EventID>?
 
     package init(of organization: OrganizationID, days: ClosedRange<CalendarDate>) {
