@@ -105,7 +105,8 @@ def of_process(process):
             kind = next(kind for kind, pattern in THREADS if re.search(pattern, name))
             yield f"thread {kind}", ticks(thread / "stat") * TICK_MS
             yield "switches", sum(map(int, re.findall(r"ctxt_switches:\s+(\d+)", (thread / "status").read_text())))
-        except FileNotFoundError:
+        except (FileNotFoundError, ProcessLookupError):
+            # The thread has ended. If its file was open already, the read fails with ESRCH.
             continue
 
 
