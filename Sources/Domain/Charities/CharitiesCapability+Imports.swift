@@ -116,7 +116,7 @@ extension CharitiesCapability: MoneyProvider {
         of organization: OrganizationID,
         _ snapshot: Snapshot
     ) async throws -> [MoneyItem] {
-        let source = try await UndepositedItems(of: organization, in: snapshot)
+        let source = UndepositedItems(of: organization, in: snapshot)
         var held: [(id: UInt64, payment: OfflinePayment)] = try await source.gifts().map {
             ($0.id.rawValue, $0.payment)
         }

@@ -16,8 +16,10 @@ package import KVStore
 /// does not grow with the history before or after the period.
 package struct BookPeriod: Sendable {
     enum Extent: Sendable {
-        /// The lines of the days. Of the ledger, it has only these accounts, or all if they are nil.
-        case days(accounts: [LedgerAccount]?)
+        /// All lines of the days.
+        case days
+        /// The entries of some ledger accounts on the days.
+        case ledger([LedgerAccount])
         /// The entries of some ledger accounts between two payouts.
         case commits([LedgerAccount], after: Timestamp, through: Timestamp)
     }
@@ -43,13 +45,13 @@ package struct BookPeriod: Sendable {
     let ledger: [LedgerHistory]
     /// The commits of the period's ledger entries.
     let commits: (after: Timestamp, through: Timestamp)
-    /// The lines outside the ledger. Nil for the extent `commits`.
-    let offline: OfflineLines?
+    /// The sums of the lines outside the ledger. Nil unless the period has these lines.
+    private var offline: OfflineBookSums?
 
     init(
         of organization: OrganizationID,
         days: ClosedRange<CalendarDate>,
-        extent: Extent = .days(accounts: nil),
+        extent: Extent = .days,
         _ calendar: BookCalendar,
         _ snapshot: Snapshot
     ) async throws {
@@ -57,22 +59,29 @@ package struct BookPeriod: Sendable {
         self.snapshot = snapshot
         self.calendar = calendar
         self.days = days
-        switch extent {
-        case .commits(let accounts, let after, let through):
+        if case .commits(_, let after, let through) = extent {
             base = nil
-            offline = nil
             commits = (after, through)
-            ledger = try await LedgerHistory.all(accounts, of: calendar.events, in: snapshot)
-        case .days(let accounts):
+        } else {
             base = calendar.closed.last { $0.lastDay < days.lowerBound }
             commits = (
                 calendar.lastCommit(throughDay: days.lowerBound.daysSince1970 - 1, upTo: snapshot.timestamp),
                 calendar.lastCommit(throughDay: days.upperBound.daysSince1970, upTo: snapshot.timestamp)
             )
-            let events = calendar.events
-            ledger = try await LedgerHistory.all(accounts ?? events.flatMap(\.ledgerAccounts), of: events, in: snapshot)
-            offline = try await OfflineLines(of: organization, in: snapshot)
         }
+        let events = calendar.events
+        switch extent {
+        case .commits(let accounts, _, _), .ledger(let accounts):
+            ledger = try await LedgerHistory.all(accounts, of: events, in: snapshot)
+        case .days:
+            ledger = try await LedgerHistory.all(events.flatMap(\.ledgerAccounts), of: events, in: snapshot)
+            try await addOfflineLines()
+        }
+    }
+
+    /// Extends a period of the ledger by the lines outside it.
+    mutating func addOfflineLines() async throws {
+        offline = try await OfflineBookSums(.init(of: organization), in: snapshot)
     }
 
     /// Whether the period's last day is closed, and with it the whole period.
@@ -178,7 +187,8 @@ package struct BookPeriod: Sendable {
             }
         }
         let rest = (day ?? days.lowerBound.daysSince1970)...days.upperBound.daysSince1970
-        try await offline?.visit(rest, atLeast: count, apartFrom: day) {
+        guard let next = offline?.earliestLines(in: rest, atLeast: count, apartFrom: day) else { return }
+        try await OfflineLines(of: organization, in: snapshot).scan(next.days, next.events) {
             if cursor.lexicographicallyPrecedes($0.position) { body($0) }
         }
     }

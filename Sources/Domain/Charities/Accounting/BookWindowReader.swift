@@ -15,10 +15,10 @@ extension CharitiesCapability: BookProvider {
         let calendar = try await BookCalendar(of: organization, from: selection.days.lowerBound, in: snapshot)
         let accounts = calendar.events.filter { selection.includes($0.id) }.flatMap(\.ledgerAccounts)
             .filter { selection.fund == nil || selection.fund == Fund(of: $0) }
-        let extent = BookPeriod.Extent.days(accounts: accounts)
+        let extent = BookPeriod.Extent.ledger(accounts)
         let period = try await BookPeriod(of: organization, days: selection.days, extent: extent, calendar, snapshot)
         await period.storeHistories(in: database)
-        return BookWindowReader(selection: selection, period: period)
+        return try await BookWindowReader(selection, ledger: period)
     }
 
     package static func rebookedPayments(
@@ -40,8 +40,32 @@ extension BookSelection {
 /// The stored sums count the lines of each day and ledger segment. The reader therefore chooses the end of a window
 /// first, and reads no line beyond it.
 private struct BookWindowReader: BookEntrySource {
-    let selection: BookSelection
-    let period: BookPeriod
+    private let selection: BookSelection
+    /// Has only the ledger's entries.
+    private let period: BookPeriod
+    private let offlineSums: OfflineBookSums
+    /// The events whose offline gifts can have a selected entry that no booking has.
+    private let eventsOfGifts: [EventID]
+
+    init(_ selection: BookSelection, ledger period: BookPeriod) async throws {
+        self.selection = selection
+        self.period = period
+        let days = selection.days.lowerBound.daysSince1970...selection.days.upperBound.daysSince1970
+        let part = DailySums.Part(of: selection.organization, events: selection.events?.sorted(), days: days)
+        offlineSums = try await OfflineBookSums(part, in: period.snapshot)
+        let events = selection.fund == .sales ? [] : period.calendar.events.map(\.id).filter(selection.includes)
+        // All that happens to a gift after its receipt is in a booking, unless it is history.
+        var needsGifts = !selection.kinds.isDisjoint(with: [.gift, .correction])
+        if !needsGifts, !events.isEmpty, selection.kinds.contains(.refund) {
+            // Gifts stay history for a while after the first day was moved back, and the sums omit bounced ones.
+            let firstDay = try await period.snapshot.firstDayOfBooks(of: selection.organization)
+            if offlineSums.hasHistory || firstDay.map({ selection.days.lowerBound < $0 }) == true {
+                needsGifts = try await period.snapshot
+                    .mayHaveRefundedHistory(at: events, of: selection.organization, from: days.lowerBound)
+            }
+        }
+        eventsOfGifts = needsGifts ? events : []
+    }
 
     private var calendar: BookCalendar { period.calendar }
 
@@ -53,7 +77,9 @@ private struct BookWindowReader: BookEntrySource {
 
     func openingBalances() async throws -> [BookEntry.Asset: DonorSums] {
         precondition(selection.fund == nil && selection.events == nil, "a balance needs all accounts")
-        let carried = try await BookSummary(of: period).carried
+        var whole = period
+        try await whole.addOfflineLines()
+        let carried = try await BookSummary(of: whole).carried
         var balances: [BookEntry.Asset: DonorSums] = [:]
         for account in BookAccount.allCases where account.isCarried {
             guard let asset = BookEntry.Asset(account) else { continue }
@@ -73,7 +99,7 @@ private struct BookWindowReader: BookEntrySource {
         let finalDay = period.days.upperBound.daysSince1970
         let firstDay = max(start.day, period.days.lowerBound.daysSince1970)
         let after = max(start.commit, lastSkippedCommit)
-        var lastDay = period.offline?.day(reaching: count, in: firstDay..<finalDay + 1) ?? finalDay
+        var lastDay = offlineSums.day(reaching: count, in: firstDay..<finalDay + 1) ?? finalDay
         var through = calendar.lastCommit(throughDay: lastDay, upTo: period.snapshot.timestamp)
         let histories = period.ledger
         if let commit = try await LedgerHistory.commit(reaching: count, after: after, in: histories), commit < through {
@@ -152,12 +178,9 @@ private struct BookWindowReader: BookEntrySource {
     // MARK: Outside the ledger
 
     private func offlineEntries(on days: ClosedRange<Int>) async throws -> [BookEntry] {
-        guard let offline = period.offline else { return [] }
+        let offline = OfflineLines(of: selection.organization, in: period.snapshot)
         var entries: [BookEntry] = []
-        // All that happens to a gift after its receipt is in a booking, unless it is history.
-        let needsGifts = !selection.kinds.isDisjoint(with: [.gift, .correction]) || offline.hasRefundsInHistory
-        let events = needsGifts && selection.fund != .sales ? calendar.events.map(\.id).filter(selection.includes) : []
-        try await offline.forEachGift(to: events, on: days) { gift, booking in
+        try await offline.forEachGift(to: eventsOfGifts, on: days) { gift, booking in
             let unbooked = lines(of: gift, missingFrom: booking)
             if gift.isHistory { entries += gift.historyEntries(beside: booking?.lines ?? unbooked) }
             for line in unbooked {

@@ -13,7 +13,7 @@ struct Booking: DatedRecord, Hashable {
     let subject: UInt64
     /// The lines in the order of their booking days. The lines of closed months keep their indexes.
     var lines: [BookLine]
-    /// Whether the stored sums include this booking. See ``OfflineLines``.
+    /// Whether the stored sums include this booking. See ``OfflineBookSums``.
     var isSummed = false
     /// The first day of the books, if the gift is older than that day. Lines before it are *history*.
     var historyBefore: CalendarDate?

@@ -2,92 +2,15 @@ import DomainCore
 import DomainDonors
 import KVStore
 
-/// An organization's lines outside the ledger, by their booking days, which are counted from 1970.
-///
-///     the sums of a day  =  those of its offline gifts  +  the bookings' differences from their gifts
-///
-/// Most gifts have no ``Booking``, so recording or importing them writes nothing for the books.
+/// An organization's lines outside the ledger, by their booking days, which are counted from 1970. The lines of a gift
+/// without a ``Booking`` are derived from its record. ``OfflineBookSums`` adds them up.
 struct OfflineLines: Sendable {
-    private typealias DailySum = (day: Int, key: BookTotals.Key, sum: BookTotals.Sum)
-
     private let organization: OrganizationID
     private let snapshot: Snapshot
-    private let sums: [DailySum]
-    /// The sums of the gifts from before the first day of the books, which have no lines.
-    private let history: [OfflineSums.Sum]
 
-    var hasRefundsInHistory: Bool { history.contains { $0.isRefund } }
-
-    init(of organization: OrganizationID, in snapshot: Snapshot) async throws {
+    init(of organization: OrganizationID, in snapshot: Snapshot) {
         self.organization = organization
         self.snapshot = snapshot
-        let gifts = try await OfflineSums.stored(of: organization, in: snapshot)
-        var all: [DailySum] = gifts.filter { !$0.isHistory }.map { sum in
-            let key = BookTotals.Key(
-                kind: sum.isRefund ? .refund : .gift,
-                asset: BookAccount(sum.isRefund ? sum.method.finalAccount : sum.method.account),
-                isNegative: sum.isRefund,
-                currency: sum.money.currency,
-                event: sum.event
-            )
-            return (sum.date.daysSince1970, key, .init(count: sum.count, amount: Int128(sum.money.amount)))
-        }
-        for row in try await DailySums(under: Table.bookingSums.rows(ownedBy: organization), in: snapshot).rows {
-            let key = try BookTotals.Key(category: UInt64(row.category), row.currency, event: row.event)
-            all.append((row.day, key, .init(count: row.count, amount: Int128(row.amount))))
-        }
-        sums = all
-        history = gifts.filter(\.isHistory)
-    }
-
-    /// Returns the balance of an asset in all currencies together.
-    func balance(of asset: BookAccount) -> Int128 {
-        sums.reduce(0) { $0 + ($1.key.asset == asset ? $1.sum.amount : 0) }
-    }
-
-    func totals(of days: Range<Int>) -> BookTotals {
-        var totals = BookTotals()
-        for each in sums where days.contains(each.day) { totals.add(each.sum, at: each.key) }
-        return totals
-    }
-
-    /// Returns the day on which the lines and the history of a range reach a number, or nil if they are fewer.
-    func day(reaching count: Int, in days: Range<Int>) -> Int? {
-        var counts: [Int: Int64] = [:]
-        for each in sums where days.contains(each.day) { counts[each.day, default: 0] += each.sum.count }
-        for sum in history where days.contains(sum.date.daysSince1970) {
-            counts[sum.date.daysSince1970, default: 0] += sum.count
-        }
-        var total = Int64(0)
-        for day in counts.keys.sorted() {
-            total += counts[day, default: 0]
-            if total >= count { return day }
-        }
-        return nil
-    }
-
-    /// Visits the lines of the earliest days in a range, in no particular order. It stops only at the end of a day.
-    ///
-    /// - Parameters:
-    ///   - count: The least number of lines to visit, if the range has that many.
-    ///   - skipped: A day whose lines do not count towards `count`.
-    func visit(
-        _ days: ClosedRange<Int>,
-        atLeast count: Int,
-        apartFrom skipped: Int?,
-        _ body: (BookPeriod.Entry) -> Void
-    ) async throws {
-        let sums = sums.filter { days.contains($0.day) }
-        let counts = Dictionary(sums.map { ($0.day, $0.sum.count) }, uniquingKeysWith: +).filter { $0.value != 0 }
-        guard let first = counts.keys.min() else { return }
-        var last = first
-        var lines = Int64(0)
-        for day in counts.keys.sorted() where lines < count {
-            last = day
-            if day != skipped { lines += counts[day, default: 0] }
-        }
-        let events = Set(sums.filter { $0.day <= last }.compactMap(\.key.event))
-        try await scan(first...last, events.sorted(), body)
     }
 
     /// Visits the lines of all bookings, and the lines of the gifts to `events` that have no booking.
@@ -157,16 +80,5 @@ private struct BookingDay: Hashable {
     init(_ entry: ScannedEntry, at offset: Int) throws {
         day = Int(clamping: try entry.number(at: offset))
         subject = try entry.number(at: offset + 8)
-    }
-}
-
-extension DailySums {
-    /// Adds a booking's difference from the lines that its gift would have without it.
-    mutating func add(_ booking: Booking, inPlaceOf derived: [BookLine], sign: Int64) {
-        for (lines, sign) in [(booking.lines, sign), (derived, -sign)] {
-            for line in lines {
-                add(line.money, to: line.event, on: line.bookedOn, as: BookTotals.Key(line).category, sign: sign)
-            }
-        }
     }
 }

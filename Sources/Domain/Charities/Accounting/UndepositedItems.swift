@@ -12,12 +12,10 @@ struct UndepositedItems {
 
     private let organization: OrganizationID
     private let snapshot: Snapshot
-    private let lines: OfflineLines
 
-    init(of organization: OrganizationID, in snapshot: Snapshot) async throws {
+    init(of organization: OrganizationID, in snapshot: Snapshot) {
         self.organization = organization
         self.snapshot = snapshot
-        lines = try await OfflineLines(of: organization, in: snapshot)
     }
 
     /// - Parameter examining: After this many gifts the page ends, even if it is short or empty.
@@ -43,6 +41,7 @@ struct UndepositedItems {
         }
         // A bounce is booked on its day or, if that day is closed, later.
         var subjects: Set<UInt64> = []
+        let lines = OfflineLines(of: organization, in: snapshot)
         try await lines.scan(day.daysSince1970...Int(Int32.max), []) { subjects.insert($0.position[2]) }
         let ids = subjects.sorted(by: >)
         let gifts: [OfflineGift?] = try await snapshot.optionalRecords(
@@ -79,7 +78,7 @@ struct UndepositedItems {
     ) async throws -> Page<Item> {
         var items = [Item]()
         var places = [[UInt8]]()
-        var rest = lines.balance(of: .undeposited)
+        var rest = try await OfflineBookSums(.init(of: organization), in: snapshot).balance(of: .undeposited)
         var request = PageRequest(limit: Self.firstPage.limit, after: cursor)
         var examined = 0
         while rest != 0 {

@@ -17,14 +17,34 @@ package struct DailySums: Sendable {
         package let amount: Int64
     }
 
+    /// The stored sums that a reader needs.
+    package struct Part: Sendable {
+        fileprivate let organization: OrganizationID
+        fileprivate let events: [EventID]?
+        fileprivate let days: ClosedRange<Int>
+
+        /// - Parameters:
+        ///   - events: Nil for all sums, also those without an event.
+        ///   - days: In days since 1970.
+        package init(of organization: OrganizationID, events: [EventID]? = nil, days: ClosedRange<Int> = 0...Int.max) {
+            self.organization = organization
+            self.events = events
+            self.days = days
+        }
+    }
+
     /// Several rows may have the same event, day and category.
     package private(set) var rows: [Row] = []
 
     package init() {}
 
-    /// Reads the stored sums under a prefix of a table's keys.
-    package init(under prefix: DomainKey, in snapshot: Snapshot) async throws {
-        for item in try await snapshot.allEntries(under: prefix).collect() { try add(stored: ScannedEntry(item)) }
+    /// Reads a part of a table's stored sums. The blocks of other years are not decoded.
+    package init(_ part: Part, of table: Table, in snapshot: Snapshot) async throws {
+        let all = table.rows(ownedBy: part.organization)
+        let ranges = part.events?.map { all.appending($0).range } ?? [all.range]
+        try await snapshot.forEachPage(in: ranges) { entries in
+            for entry in entries { try add(stored: ScannedEntry(entry), on: part.days) }
+        }
     }
 
     /// - Parameter sign: 1 to add the money, and -1 to take it out again.
@@ -42,12 +62,13 @@ package struct DailySums: Sendable {
         )
     }
 
-    private mutating func add(stored entry: ScannedEntry) throws {
+    private mutating func add(stored entry: ScannedEntry, on days: ClosedRange<Int> = 0...Int.max) throws {
         var key = entry.key
         _ = try key.number()
         let event = try key.number()
         let currency = try key.currency()
         let firstDay = Int(UInt32(truncatingIfNeeded: try key.number())) * Block.days
+        guard days.overlaps(firstDay..<firstDay + Block.days) else { return }
         for cell in try entry.record(Block.self).cells {
             let (category, offset) = cell.slot.quotientAndRemainder(dividingBy: UInt64(Block.days))
             let row = Row(
@@ -58,7 +79,7 @@ package struct DailySums: Sendable {
                 count: cell.count,
                 amount: cell.amount
             )
-            rows.append(row)
+            if days.contains(row.day) { rows.append(row) }
         }
     }
 

@@ -56,6 +56,25 @@ extension OfflineGifts {
 }
 
 extension Snapshot {
+    /// Returns false only if no gift of history to these events was refunded on or after a day since 1970. The stored
+    /// sums cannot tell, because they omit the refunds of a gift that has bounced.
+    package func mayHaveRefundedHistory(
+        at events: [EventID],
+        of organization: OrganizationID,
+        from day: Int
+    ) async throws -> Bool {
+        guard try await isReadable(OfflineGift.byReturn) else { return true }
+        let days = max(0, day)...Int(Int32.max)
+        var isFound = false
+        try await forEachPage(in: events.map { DonorKeys.returns(at: $0, of: organization, days: days) }) { entries in
+            if isFound { return }
+            let ids = Set(try entries.map { try DonorKeys.listed($0.key).gift }).sorted()
+            let gifts = try await listedOfflineGifts(ids, of: organization)
+            isFound = gifts.contains { $0.isHistory && !$0.refunds.isEmpty }
+        }
+        return isFound
+    }
+
     /// Returns a page of all offline gifts, in the order of their ids.
     package func offlineGiftRecords(
         of organization: OrganizationID,

@@ -26,21 +26,14 @@ package enum OfflineSums {
 
     static let table = DailySums.declaration(.offlineGiftSums, "offline-gift-sums")
 
-    /// Returns the sums of all events in no order.
-    package static func stored(of organization: OrganizationID, in snapshot: Snapshot) async throws -> [Sum] {
-        try await sums(under: Table.offlineGiftSums.rows(ownedBy: organization), in: snapshot)
-    }
-
     /// Returns an event's sums in no order.
     package static func of(_ event: Event, in snapshot: Snapshot) async throws -> [Sum] {
-        try await sums(
-            under: Table.offlineGiftSums.rows(ownedBy: event.organizationID).appending(event.id),
-            in: snapshot
-        )
+        try await stored(.init(of: event.organizationID, events: [event.id]), in: snapshot)
     }
 
-    private static func sums(under prefix: DomainKey, in snapshot: Snapshot) async throws -> [Sum] {
-        try await DailySums(under: prefix, in: snapshot).rows.map { row in
+    /// Returns some of an organization's sums in no order.
+    package static func stored(_ part: DailySums.Part, in snapshot: Snapshot) async throws -> [Sum] {
+        try await DailySums(part, of: .offlineGiftSums, in: snapshot).rows.map { row in
             let method = OfflineGift.Method(rawValue: UInt64(row.category % DailySums.history / 2))
             guard let event = row.event, let method else {
                 throw RecordError("a sum of offline gifts has no event or an unknown method")

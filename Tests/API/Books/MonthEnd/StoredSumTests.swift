@@ -306,16 +306,19 @@ extension TreasurerScene {
     func expectSumsToMatchLines() async throws {
         let id = try require(OrganizationID(organization))
         let snapshot = try await services.database.snapshot()
-        let offline = try await OfflineLines(of: id, in: snapshot)
+        let lines = OfflineLines(of: id, in: snapshot)
+        let offline = try await OfflineBookSums(.init(of: id), in: snapshot)
         let days = 0...30_000
         var scanned: [BookLine] = []
-        try await offline.scan(days, snapshot.eventIDs(of: id)) { scanned.append($0.line) }
+        try await lines.scan(days, snapshot.eventIDs(of: id)) { scanned.append($0.line) }
         var expected: [Int: BookTotals] = [:]
         for line in scanned { expected[line.bookedOn.daysSince1970, default: BookTotals()].add(line) }
         for (day, totals) in expected { expectEqual(offline.totals(of: day..<day + 1), totals, "day \(day)") }
         expectEqual(offline.totals(of: Range(days)), expected.values.reduce(into: BookTotals(), +=))
         var visited = 0
-        try await offline.visit(days, atLeast: .max, apartFrom: nil) { _ in visited += 1 }
+        if let all = offline.earliestLines(in: days, atLeast: .max, apartFrom: nil) {
+            try await lines.scan(all.days, all.events) { _ in visited += 1 }
+        }
         expectEqual(visited, scanned.count)
         try await expectEqual(breaches(), [])
     }
