@@ -28,6 +28,10 @@ package enum MeetingKeys {
         attendees(of: id).appending(attendee)
     }
 
+    static func answers(to id: MeetingID, at time: Instant) -> DomainKey {
+        rows(.meetingAnswerTimes, of: id).appending(time.milliseconds)
+    }
+
     static func guest(_ address: String, of id: MeetingID) -> DomainKey {
         rows(.meetingGuests, of: id).appending(FoldedAddress(address).text)
     }

@@ -21,6 +21,7 @@ extension Table {
     static let attendeeMessages = Table.extended(91)
     static let messagesOfMeetings = Table.extended(92)
     static let heldAgendas = Table.extended(374)
+    static let meetingAnswerTimes = Table.extended(417)
 }
 
 extension Meeting: TableRecord {
@@ -56,7 +57,7 @@ extension MeetingAttendee: TableRecord {
             value: .record(MeetingAttendee.self),
             personalData: .erased("ids and answers remain, without name and address")
         ),
-        indexes: [byAddress],
+        indexes: [byAddress, byTime],
         key: { MeetingKeys.attendee($0.id, of: $0.meeting) }
     )
 
@@ -76,6 +77,18 @@ extension MeetingAttendee: TableRecord {
             guard let attendee = entry.attendee else { throw RecordError("an index entry names no attendee") }
             return MeetingKeys.attendee(attendee, of: entry.meeting)
         }
+    )
+
+    static let byTime = TableIndex<MeetingAttendee>(
+        .meetingAnswerTimes,
+        "meeting-answer-times",
+        key: "meeting │ time of the answer, or else of the invitation │ attendee",
+        backfill: Backfill("meeting-answer-times", since: 9),
+        entries: { attendee in
+            let list = MeetingKeys.answers(to: attendee.meeting, at: attendee.answerTime)
+            return attendee.isRemoved ? [] : [IndexEntry(list.appending(attendee.id))]
+        },
+        record: { try MeetingKeys.attendee(AttendeeID($0.number(at: 16)), of: MeetingID($0.number(at: 0))) }
     )
 }
 

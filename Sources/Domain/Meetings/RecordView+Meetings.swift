@@ -12,3 +12,21 @@ extension RecordView {
         try await allRecords(under: MeetingKeys.meetings(of: organization)).map(\.record)
     }
 }
+
+extension Snapshot {
+    /// Returns the attendees whose ``MeetingAttendee/answerTime`` is in a period, or nil until their index is built. It
+    /// omits those who were removed, and checks no permission.
+    package func attendeeIDs(
+        of meeting: MeetingID,
+        answeringIn period: ClosedRange<Instant>
+    ) async throws -> [AttendeeID]? {
+        guard try await isReadable(MeetingAttendee.byTime) else { return nil }
+        let earliest = MeetingKeys.answers(to: meeting, at: period.lowerBound)
+        let latest = MeetingKeys.answers(to: meeting, at: period.upperBound)
+        var ids: [AttendeeID] = []
+        try await forEachPage(in: [KeyRange(earliest.bytes, latest.range.upper)]) { entries in
+            ids += try entries.map { AttendeeID(try ScannedEntry($0).number(at: 16)) }
+        }
+        return ids
+    }
+}

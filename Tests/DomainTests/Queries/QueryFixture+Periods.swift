@@ -17,7 +17,7 @@ extension QueryFixture {
     func buildIndexes() async throws {
         let wanted = [
             "sale-times", "orders-of-events", "order-chargebacks", "recurring-gifts-by-start", "offline-gift-returns",
-            "event-bookings",
+            "event-bookings", "meeting-answer-times",
         ]
         var backfills = Backfills(database, capabilities: Capabilities.all)
         let others = try await backfills.statuses().map(\.backfill.name).filter { !wanted.contains($0) }
@@ -36,6 +36,16 @@ extension QueryFixture {
             try await orders.add(draft, to: seat.event, once: key) { respond($0.reservation.id.rawValue) }
         }
         return try await orders.sale(ReservationID(id), for: owner).reservation
+    }
+
+    /// Changes an offline gift or the offline payment of an order.
+    func change(_ id: some Identifier, _ change: PaymentChange) async throws {
+        let target = OfflinePayments.Target(id, of: .personal(owner))
+        try await send(as: owner) { key, respond in
+            try await node.registry[OfflinePayments.self].apply(change, to: target, by: owner, once: key) { _ in
+                respond(1)
+            }
+        }
     }
 
     /// Returns the scope of some days that begin at a time.

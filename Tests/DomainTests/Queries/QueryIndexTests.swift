@@ -6,7 +6,7 @@ import PaymentSandbox
 import TestAssertions
 import Testing
 
-/// Indexes shorten the reads for orders, recurring gifts and offline payments, and change no result.
+/// Indexes shorten the reads for orders, recurring gifts, offline payments and answers, and change no result.
 @Suite struct QueryIndexTests {
     private static let period = " where at >= :from and at < :to"
 
@@ -91,32 +91,19 @@ import Testing
             let event = try await world.event(name)
             seats.append((event, try await world.ticketType("Seat", price: 20, of: event)))
         }
-        func change(_ id: some Identifier, _ change: PaymentChange) async throws {
-            let target = OfflinePayments.Target(id, of: .personal(world.owner))
-            try await world.send(as: world.owner) { key, respond in
-                try await world.node.registry[OfflinePayments.self].apply(
-                    change,
-                    to: target,
-                    by: world.owner,
-                    once: key
-                ) { _ in
-                    respond(1)
-                }
-            }
-        }
         // Five early payments are for the well. Many are returned, each long after its own day.
         let start = world.model.estimatedNow.instant.utcDay.adding(days: -400)
         func recordPayments(_ steps: Range<Int>) async throws {
             for step in steps {
                 let seat = seats[step % 20 == 0 && step < 100 ? 1 : 0]
-                let day = start.adding(days: step < 160 ? min(step, 100) : -100)
+                let day = start.adding(days: step < 160 ? step : -3 * step)
                 let gift = try await world.recordCheque(100, to: seat.event, on: day.description)
                 let order = try await world.order(seat, .offline(cheque(40, on: day)))
                 guard step % 4 < 2 else { continue }
                 let later = day.adding(days: 30)
                 let payback: PaymentChange = step % 8 < 4 ? .refundRest(on: later) : .bounce(on: later)
-                try await change(gift, payback)
-                try await change(order.id, payback)
+                try await world.change(gift, payback)
+                try await world.change(order.id, payback)
             }
         }
         let tables = ["all_donations", "all_refunds", "all_sales", "sales", "books"]
@@ -137,8 +124,7 @@ import Testing
         try await recordPayments(60..<100)
         try await expectResultsOfFullScans()
 
-        // The later payments are for another event, and dated before or after the period. They fall on few days, because
-        // the books read the sums of each day.
+        // The later payments are for another event, and dated before or after the period.
         let early = scope(fromDay: 29)
         var before: [Int] = []
         for query in queries {
@@ -151,6 +137,64 @@ import Testing
             try await expectComparison(world.rowsRead(query, early), <, min(reads + 30, full / 3), "\(query)")
         }
         try await expectResultsOfFullScans()
+        try await world.verify()
+    }
+
+    @Test(arguments: [false, true])
+    func aQueryOfRefundsHasThoseOfHistoryThatTheSumsLack(isHandedBack: Bool) async throws {
+        let world = try await QueryFixture()
+        let well = try await world.event("Well")
+        let gift = try await world.recordCheque(100, to: well, on: "2025-12-01")
+        if isHandedBack {
+            let day = try require(CalendarDate("2027-01-05"))
+            try await world.change(gift, .refund(.init(100, on: day, isFromHand: true)))
+        } else {
+            try await world.change(gift, .refund(.init(100, on: try require(CalendarDate("2026-12-20")))))
+            try await world.change(gift, .bounce(on: try require(CalendarDate("2026-12-21"))))
+        }
+        try await Books(of: .personal(world.owner), for: world.owner, world.services)
+            .setFirstDay(CalendarDate("2027-01-01"), offlineGifts: world.node.registry[OfflineGifts.self])
+        let query = "select paidBack from books where kind = 'refund'"
+        let queries = [query, query + " and event = 'Well'", query + " and month(at) = '2025-12'"]
+        for query in queries { try await expectEqual(world.column(query), ["1.00"], "\(query)") }
+        try await world.buildIndexes()
+        for query in queries { try await expectEqual(world.column(query), ["1.00"], "\(query)") }
+    }
+
+    @Test func aPeriodReadsOnlyItsAnswers() async throws {
+        let world = try await QueryFixture()
+        let meetings = world.node.registry[Meetings.self]
+        let start = world.model.estimatedNow.instant
+        let board = try await world.meet("Board", at: nil, [.accepted, .maybe])
+        try await world.send(as: world.owner) { key, respond in
+            let guests = (0..<100).map { MeetingInvitee.guest(email: "guest\($0)@example.org", name: "Guest") }
+            return try await meetings.invite(guests, to: board, by: world.owner, once: key) { _, _ in respond(1) }
+        }
+        func answerADayLater(_ answer: MeetingAnswer, donor: Int) async throws {
+            world.model.advance(by: .hours(24))
+            try await meetings.answer(MeetingReply(answer: answer), as: .user(world.donors[donor], of: board))
+        }
+        let query = "select id, at, answer from answers" + Self.period
+        let days = (0..<5).map { world.scope(from: start.advanced(by: .hours(24 * $0)), days: 1) }
+        func expectCounts(_ counts: [Int]) async throws {
+            for (day, count) in zip(days, counts) {
+                try await expectEqual(world.rows(query, day).count, count)
+                try await world.expectResultOfFullScan(query, day)
+            }
+        }
+        try await answerADayLater(.accepted, donor: 2)
+        try await answerADayLater(.rejected, donor: 0)
+        try await expectCounts([102, 1, 1, 0, 0])
+        let full = try await world.rowsRead(query, days[1])
+
+        // A changed answer leaves its earlier day, and a removed attendee has no row.
+        try await world.buildIndexes()
+        try await answerADayLater(.maybe, donor: 2)
+        try await answerADayLater(.accepted, donor: 3)
+        let removed = try await world.column("select id from answers where answer = 'rejected'")[0]
+        try await meetings.remove(try require(AttendeeID(removed)), from: board, by: world.owner)
+        try await expectCounts([101, 0, 0, 1, 1])
+        try await expectComparison(world.rowsRead(query, days[3]), <, full / 5)
         try await world.verify()
     }
 

@@ -79,6 +79,9 @@ package struct MeetingAttendee: Record, Hashable {
         self.invitedAt = invitedAt
     }
 
+    /// The time since which ``answer`` holds: that of the answer, or else of the invitation.
+    package var answerTime: Instant { answeredAt ?? invitedAt }
+
     /// Returns the answer that applies to an occurrence, or to the whole meeting if `occurrence` is nil.
     package func answer(for occurrence: LocalDateTime?) -> MeetingAnswer {
         exception(for: occurrence)?.answer ?? answer

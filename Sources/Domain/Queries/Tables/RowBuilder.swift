@@ -110,7 +110,7 @@ struct RowBuilder: Sendable {
             let attendee = attendees[index]
             return switch field {
             case .id: QueryValue(id: attendee.id)
-            case .at: .time(attendee.answeredAt ?? attendee.invitedAt)
+            case .at: .time(attendee.answerTime)
             case .meetingId: QueryValue(id: meeting)
             case .meeting: QueryValue(text: name?.record.name)
             case .attendee where attendee.user != nil: users[index]

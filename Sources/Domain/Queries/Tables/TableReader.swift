@@ -139,7 +139,9 @@ struct TableReader: Sendable {
         switch section {
         case .books: preconditionFailure("the books have their own scan")
         case .meeting(let meeting, _):
-            return .forward(MeetingKeys.attendees(of: meeting), after: position.after, limit: limits.scanEntries)
+            return try await listScan(of: MeetingKeys.attendees(of: meeting)) {
+                try await snapshot.attendeeIDs(of: meeting, answeringIn: $0)?.map(\.rawValue)
+            }
         case .offlineSales(let names):
             let events = selection.events(among: names)
             return
@@ -180,13 +182,22 @@ struct TableReader: Sendable {
     }
 
     private func recurringGiftScan(of event: EventID) async throws -> SectionScan {
-        let list = RecurringGiftKeys.gifts(to: event)
-        guard selection.period != .all,
-            let ids = try await snapshot.recurringGiftIDs(to: event, madeIn: selection.period.bounds)
-        else { return .forward(list, after: position.after, limit: limits.scanEntries) }
-        return .listed(
-            ListedScan(ids.map(\.rawValue), after: position.after, limit: limits.scanEntries) { list.appending($0) }
-        )
+        try await listScan(of: RecurringGiftKeys.gifts(to: event)) {
+            try await snapshot.recurringGiftIDs(to: event, madeIn: $0)?.map(\.rawValue)
+        }
+    }
+
+    /// Returns a scan of the period's entries in a list whose keys end in an id.
+    ///
+    /// - Parameter find: Returns the ids of a period from an index, or nil until that index is built.
+    private func listScan(
+        of list: DomainKey,
+        find: (ClosedRange<Instant>) async throws -> [UInt64]?
+    ) async throws -> SectionScan {
+        guard selection.period != .all, let ids = try await find(selection.period.bounds) else {
+            return .forward(list, after: position.after, limit: limits.scanEntries)
+        }
+        return .listed(ListedScan(ids, after: position.after, limit: limits.scanEntries) { list.appending($0) })
     }
 
     /// Returns a scan of the part of some lists that has the rows of the period.
