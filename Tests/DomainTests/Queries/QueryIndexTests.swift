@@ -161,6 +161,25 @@ import Testing
         for query in queries { try await expectEqual(world.column(query), ["1.00"], "\(query)") }
     }
 
+    @Test func anAdjustmentHasNoDonorWhateverElseIsRead() async throws {
+        let world = try await QueryFixture()
+        let well = try await world.event("Well")
+        let gifts = world.node.registry[OfflineGifts.self]
+        let organization = OrganizationID.personal(world.owner)
+        let day = try require(CalendarDate("2026-01-05"))
+        let entry = OfflineGiftEntry(amount: 100, date: day, method: .cash, donor: ContactDetails(name: "Ada"))
+        let draft = OfflineGifts.Draft(event: well, entry: entry, contact: nil, sendsReceipt: false)
+        try await world.send(as: world.owner) { key, respond in
+            try await gifts.record(draft, for: organization, by: world.owner, once: key) { respond($0.id.rawValue) }
+        }
+        let books = Books(of: organization, for: world.owner, world.services)
+        _ = try await books.close(monthOf: day, isEarly: false)
+        try await books.setFirstDay(CalendarDate("2026-01-20"), offlineGifts: gifts)
+        let all = try await world.cells("select kind, donor from books")
+        expectEqual(all, [["gift", "Ada"], ["adjustment", ""]])
+        try await world.expectResultOfFullScan("select kind, donor from books where month(at) = '2026-02'", world.scope)
+    }
+
     @Test func aPeriodReadsOnlyItsAnswers() async throws {
         let world = try await QueryFixture()
         let meetings = world.node.registry[Meetings.self]

@@ -61,14 +61,14 @@ extension RowBuilder {
         let movements = entries.flatMap { entry -> [BookEntry] in
             guard entry.posting == nil, let subject = entry.subject else { return [entry] }
             let offline: OfflineGift? = if case .offlineGift(let gift) = entry.origin { gift } else { nil }
-            let payment = (offline ?? gifts[subject]?.offline).map {
+            let payment = (offline ?? entry.giftSubject.flatMap { gifts[$0]?.offline }).map {
                 RecordedOfflinePayment(payment: $0.payment, recordedAt: $0.recordedAt, voidedAt: $0.voidedAt)
             }
             return (payment ?? sales[subject].map(RecordedOfflinePayment.init))?.movements(in: entry, recordingTimes)
                 ?? [entry]
         }
         return movements.map { entry in
-            let gift = entry.subject.flatMap { gifts[$0] }
+            let gift = entry.giftSubject.flatMap { gifts[$0] }
             return row { field in
                 switch field {
                 case .at: .time(entry.time(in: zone))
@@ -90,8 +90,8 @@ extension RowBuilder {
         var postings: [EventID: [Posting]] = [:]
         var offline: [OfflineGift] = []
         var ids: Set<UInt64> = []
-        for entry in entries where entry.fund == .gifts && entry.isIncome {
-            guard let subject = entry.subject, let event = entry.event else { continue }
+        for entry in entries {
+            guard let subject = entry.giftSubject, let event = entry.event else { continue }
             switch entry.origin {
             case .booking: ids.insert(subject)
             case _ where !needsAll: break
@@ -145,6 +145,9 @@ extension RowBuilder {
 
 extension BookEntry {
     fileprivate var isIncome: Bool { Kind.payments.contains(kind) || Kind.returns.contains(kind) }
+
+    /// The id of the gift, if the entry is a gift or its return. An adjustment can have the same subject.
+    fileprivate var giftSubject: UInt64? { fund == .gifts && isIncome ? subject : nil }
 
     /// The id of the order or offline payment, if the entry is a payment for tickets or its return.
     fileprivate var saleSubject: UInt64? { fund == .sales && isIncome ? subject : nil }
