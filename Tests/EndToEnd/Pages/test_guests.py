@@ -180,7 +180,9 @@ def test_a_guest_confirms_a_free_place_and_signs_in_by_link(scene):
     """The pages that only a mail leads to are accessible and fit a phone."""
     address = "walker@example.org"
     with scene.visitor(width=390) as visitor:
-        begin(visitor, "Night walk with lanterns", address)
+        # The start page lists only the next events, and other journeys have added earlier ones.
+        visitor.go(f"/events/{scene.sample.walk}")
+        introduce(visitor, address)
         visitor.press("Register")
         visitor.sees("open the link that we have sent")
         scene.inspect(visitor, "guest-free-place")

@@ -8,8 +8,8 @@ from .steps import GOOD, PHONE, payer
 
 # The browser's locale, and how it must show 1,234.50 US dollars.
 AMOUNTS = {"en-US": "$1,234.50", "de-DE": "1.234,50 $", "es-ES": "1234,50 $", "fr-FR": "1 234,50 $"}
-# Frequent in the English texts, and a word of none of the other languages.
-ENGLISH = re.compile(r"\b(the|you|your|and|with|this|is|are|of|for|gift|gifts|give|pay)\b", re.IGNORECASE)
+# Frequent in the English texts, and a word of none of the other languages. Gift Aid is a name.
+ENGLISH = re.compile(r"\b(the|you|your|and|with|this|is|are|of|for|gift(?![ -]aid)|gifts|give|pay)\b", re.IGNORECASE)
 SPOKEN = """() => [document.title, document.body.innerText,
     ...[...document.querySelectorAll('[aria-label], [placeholder]')].map(e => e.ariaLabel || e.placeholder)
 ].join(' ')"""

@@ -47,19 +47,19 @@ def test_an_organizations_api_key_from_creation_to_revocation(scene):
     scene.client.ask("GET", f"{api}/gifts", token=secret).expect(401)
 
 
-def test_a_webhook_opts_in_to_refunds_and_payouts(scene):
+def test_a_webhook_leaves_out_payouts_and_then_gets_every_type(scene):
     manager, organization, _ = charity(scene, "wes")
 
     def subscribed():
         [webhook] = manager.must("GET", f"/v1/organizations/{organization}/webhooks")["items"]
-        return set(webhook["events"])
+        return webhook.get("events")
 
     with scene.visitor(manager, width=PHONE) as wes:
         open_organization(wes, organization)
         wes.navigate("More", "Webhooks")
         wes.expand("New webhook")
         wes.fill("URL", scene.cluster.sandbox.url.replace("http:", "ftp:"))
-        wes.tick("donation.refunded")
+        wes.field("payout.paid").uncheck()
         wes.press("Add the webhook")
         assert wes.page.locator("[aria-invalid]").count() == 1, "not only the URL is marked"
         scene.inspect(wes, "webhook-refused")
@@ -67,7 +67,7 @@ def test_a_webhook_opts_in_to_refunds_and_payouts(scene):
         wes.press("Add the webhook")
         scene.inspect(wes, "webhook-secret")
         first = subscribed()
-        assert {"donation.received", "donation.refunded"} <= first and "payout.paid" not in first
+        assert {"donation.received", "donation.refunded"} <= set(first) and "payout.paid" not in first
 
         wes.follow("Continue")
         wes.expand("Change the URL")
@@ -75,4 +75,4 @@ def test_a_webhook_opts_in_to_refunds_and_payouts(scene):
         wes.press("Save")
         wes.sees("Your changes are saved.")
         scene.inspect(wes, "webhook-saved")
-        assert subscribed() == first | {"payout.paid"}
+        assert subscribed() is None, "a webhook with all types ticked must get those of later releases too"
