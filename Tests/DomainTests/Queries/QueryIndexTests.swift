@@ -161,6 +161,28 @@ import Testing
         for query in queries { try await expectEqual(world.column(query), ["1.00"], "\(query)") }
     }
 
+    @Test(arguments: [nil, "2025-01-01"])
+    func aQueryOfRefundsHasThoseOfHistoryThatIsNotRebookedYet(earlierDay: String?) async throws {
+        let world = try await QueryFixture()
+        try await world.buildIndexes()
+        let well = try await world.event("Well")
+        // Changing the first day rebooks these gifts at once, and leaves the last one to a job.
+        for _ in 0..<100 { _ = try await world.recordCheque(100, to: well, on: "2025-06-01") }
+        let gift = try await world.recordCheque(100, to: well, on: "2025-12-01")
+        try await world.change(gift, .refund(.init(100, on: try require(CalendarDate("2026-12-20")))))
+        try await world.change(gift, .bounce(on: try require(CalendarDate("2026-12-21"))))
+        let books = Books(of: .personal(world.owner), for: world.owner, world.services)
+        let gifts = world.node.registry[OfflineGifts.self]
+        try await books.setFirstDay(CalendarDate("2027-01-01"), offlineGifts: gifts)
+        try await world.runJobs()
+
+        let query = "select month(at), paidBack from books where kind = 'refund'"
+        try await books.setFirstDay(earlierDay.flatMap { CalendarDate($0) }, offlineGifts: gifts)
+        try await expectEqual(world.cells(query), [["2025-12", "1.00"]])
+        try await world.runJobs()
+        try await expectEqual(world.cells(query), [["2026-12", "1.00"]])
+    }
+
     @Test func anAdjustmentHasNoDonorWhateverElseIsRead() async throws {
         let world = try await QueryFixture()
         let well = try await world.event("Well")

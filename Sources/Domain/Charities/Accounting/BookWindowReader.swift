@@ -57,9 +57,10 @@ private struct BookWindowReader: BookEntrySource {
         // All that happens to a gift after its receipt is in a booking, unless it is history.
         var needsGifts = !selection.kinds.isDisjoint(with: [.gift, .correction])
         if !needsGifts, !events.isEmpty, selection.kinds.contains(.refund) {
-            // Gifts stay history for a while after the first day was moved back, and the sums omit bounced ones.
-            let firstDay = try await period.snapshot.firstDayOfBooks(of: selection.organization)
-            if offlineSums.hasHistory || firstDay.map({ selection.days.lowerBound < $0 }) == true {
+            // The sums alone cannot tell whether the period has history, because they omit bounced gifts.
+            let startsEarly = try await period.snapshot
+                .firstDayOfBooks(of: selection.organization, wasAfter: selection.days.lowerBound)
+            if startsEarly || offlineSums.hasHistory {
                 needsGifts = try await period.snapshot
                     .mayHaveRefundedHistory(at: events, of: selection.organization, from: days.lowerBound)
             }

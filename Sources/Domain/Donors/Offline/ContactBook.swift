@@ -8,6 +8,8 @@ package struct ContactBook: Record {
     /// The first day of the organization's books. It is stored here because every writer of gifts reads this record.
     /// Older gifts do not count as income, unless they are in a deposit. With nil, all gifts count.
     var firstDay: CalendarDate?
+    /// The latest first day that was moved back or cleared. Older gifts stay history until a job has rebooked them.
+    var withdrawnFirstDay: CalendarDate?
     /// The random key with which imports digest lines and payers. See `LineKey`.
     package var lineKey: [UInt8]?
     package var unknownFields = UnknownFields()
@@ -18,12 +20,14 @@ package struct ContactBook: Record {
         activeImport = try reader.id(ifPresent: 1)
         firstDay = try reader.text(ifPresent: 5).flatMap { CalendarDate($0) }
         lineKey = try reader.bytes(ifPresent: 6)
+        withdrawnFirstDay = try reader.text(ifPresent: 7).flatMap { CalendarDate($0) }
     }
 
     package func write(to writer: inout RecordWriter) {
         writer.id(1, activeImport)
         writer.text(5, firstDay?.description)
         writer.bytes(6, lineKey)
+        writer.text(7, withdrawnFirstDay?.description)
     }
 }
 

@@ -29,6 +29,12 @@ extension RecordView {
     package func firstDayOfBooks(of organization: OrganizationID) async throws -> CalendarDate? {
         try await record(ContactBook.self, at: DonorKeys.book(of: organization))?.record.firstDay
     }
+
+    /// Whether the books' first day is after a day, or has ever been.
+    package func firstDayOfBooks(of organization: OrganizationID, wasAfter day: CalendarDate) async throws -> Bool {
+        let book = try await record(ContactBook.self, at: DonorKeys.book(of: organization))?.record
+        return [book?.firstDay, book?.withdrawnFirstDay].compactMap { $0 }.contains { day < $0 }
+    }
 }
 
 extension OfflineGifts {
@@ -37,6 +43,9 @@ extension OfflineGifts {
     package func setFirstDay(_ day: CalendarDate?, of organization: OrganizationID, in txn: Transaction) async throws {
         let key = DonorKeys.book(of: organization)
         var book = try await txn.record(ContactBook.self, at: key)?.record ?? ContactBook()
+        if let former = book.firstDay, day.map({ $0 < former }) ?? true {
+            book.withdrawnFirstDay = max(former, book.withdrawnFirstDay ?? former)
+        }
         book.firstDay = day
         txn.put(book, at: key)
     }
