@@ -12,6 +12,14 @@ clone=$PWD/.build/releases/$release
 if [ ! -x "$clone/.build/release/gala" ] || [ ! -x "$clone/.build/release/galactl" ]; then
     [ -d "$clone" ] || git clone --quiet --no-checkout . "$clone"
     git -C "$clone" checkout --quiet --detach "$release"
-    make -C "$clone" programs >&2
+    if grep -q '^programs:' "$clone/Makefile"; then
+        make -C "$clone" programs >&2
+    else
+        # The oldest releases have no target that only builds.
+        make -C "$clone" packages >&2
+        for product in gala galactl; do
+            ${SWIFT:-swift} build --package-path "$clone" -c release --product $product >&2
+        done
+    fi
 fi
 echo "$clone/.build/release"

@@ -25,8 +25,8 @@ class Part:
 # The upgrade trial needs the previous release, and those of levels 2, 4 and 7. Each is built only once.
 TRIALS = (
     "build=Tests/Nightly/previous-release.sh && old=${OLD:-$($build)} && "
-    'earlier="$($build f683285) $($build f016da67) $($build 22e23611)" && '
-    'make trial NAME=trials OLD="$old" EARLIER="$earlier"'
+    "level2=$($build f683285) && level4=$($build f016da67) && level7=$($build 22e23611) && "
+    'make trial NAME=trials OLD="$old" EARLIER="$level2 $level4 $level7"'
 )
 LONG_TESTS = "GALA_LONG_TESTS=1 make test"
 RELEASES = ["make programs test-programs", "make releases"]
