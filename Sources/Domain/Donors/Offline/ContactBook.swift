@@ -8,7 +8,8 @@ package struct ContactBook: Record {
     /// The first day of the organization's books. It is stored here because every writer of gifts reads this record.
     /// Older gifts do not count as income, unless they are in a deposit. With nil, all gifts count.
     var firstDay: CalendarDate?
-    /// The latest first day that was moved back or cleared. Older gifts stay history until a job has rebooked them.
+    /// The greatest first day that was ever moved back or cleared. Older gifts stay history until a job has rebooked
+    /// them. The job does not reset this day, because several such jobs can overlap.
     var withdrawnFirstDay: CalendarDate?
     /// The random key with which imports digest lines and payers. See `LineKey`.
     package var lineKey: [UInt8]?
