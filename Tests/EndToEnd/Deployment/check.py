@@ -59,7 +59,9 @@ def known_settings():
 class Programs:
     def __init__(self, directory):
         self.directory = directory
-        self.environment = {**os.environ, "PATH": f"{directory}:{os.environ['PATH']}"}
+        # A node takes each GALA_ variable for a setting, and refuses those of the tests, such as GALA_LONG_TESTS.
+        inherited = {name: value for name, value in os.environ.items() if not name.startswith("GALA_")}
+        self.environment = {**inherited, "PATH": f"{directory}:{os.environ['PATH']}"}
 
     def run(self, *command, **options):
         return subprocess.run(command, capture_output=True, text=True, env=self.environment, cwd=ROOT, **options)
