@@ -132,11 +132,12 @@ extension Clerk {
 
     private func compareReports() async throws {
         var paths: [String] = []
-        for name in ["donations", "sales", "refunds"] {
-            let body = ["organizationId": world.organization, "report": name, "format": "csv"]
+        let salesInBooks = ["query": "select at, paid from books where account = 'sales'"]
+        for subject in ["donations", "sales", "refunds"].map({ ["report": $0] }) + [salesInBooks] {
+            let body = subject.merging(["organizationId": world.organization, "format": "csv"]) { $1 }
             paths.append("/v1/reports/\(try await send(.post, "/v1/reports", body)["id"].plain)/file")
+            try await runJobsAndReadMail()
         }
-        try await runJobsAndReadMail()
         let gifts = charity.payments.filter { $0.order == nil }
         let sales = charity.payments.filter { $0.order != nil }
         func paid(_ payments: [Payment]) -> [DatedAmount] {
@@ -156,12 +157,15 @@ extension Clerk {
             ("refunds", try await column("amount", of: paths[2]), refunded(charity.payments)),
         ]
         for (view, found, predicted) in views { compare("report of \(view)", booked(found), booked(predicted)) }
-        // A payment is divided among its tickets, and keeps its own day.
-        compare(
-            "report of sales",
-            Self.rows(Dictionary(try await column("amount", of: paths[1]), uniquingKeysWith: +)),
-            Self.rows(Dictionary(paid(sales), uniquingKeysWith: +))
-        )
+        // A payment is divided among its tickets, so only the sums of each day can agree.
+        func daily(_ amounts: [DatedAmount]) -> [DatedAmount] {
+            Dictionary(amounts, uniquingKeysWith: +).filter { $0.value != 0 }.map { ($0.key, $0.value) }
+        }
+        let reported = daily(try await column("amount", of: paths[1]))
+        compare("report of sales", booked(reported), booked(daily(paid(sales))))
+        // The model does not know what was entered before a closing, so the books decide about the closed days.
+        let inBooks = daily(try await column("paid", of: paths[3]))
+        compare("report of sales beside the books", reported.map { [$0, $1] }, inBooks.map { [$0, $1] })
     }
 
     /// Returns a row for each amount of an open day. Closed months are added to the first open day, which has their

@@ -5,7 +5,8 @@ import Testing
 
 @Suite struct OfflineMoneyTests {
     /// The short run has each bank's layout, and both countries. Seed 223 restores a receipt after a wrong merge.
-    private static let seeds = TestTier.seeds("MONEY_SEEDS", short: "1,2,5,223", long: "1..500")
+    /// In seed 7, a payment for tickets is entered after its month was closed.
+    private static let seeds = TestTier.seeds("MONEY_SEEDS", short: "1,2,5,7,223", long: "1..500")
 
     @Test(.serialized, arguments: seeds) func booksDuesAndDocumentsAgreeWithTheModel(seed: UInt64) async throws {
         try await check(seed) { try await $0.run() }
