@@ -132,7 +132,7 @@ extension Clerk {
 
     private func compareReports() async throws {
         var paths: [String] = []
-        let salesInBooks = ["query": "select at, paid from books where account = 'sales'"]
+        let salesInBooks = ["query": "select at, date, paid from books where account = 'sales'"]
         for subject in ["donations", "sales", "refunds"].map({ ["report": $0] }) + [salesInBooks] {
             let body = subject.merging(["organizationId": world.organization, "format": "csv"]) { $1 }
             paths.append("/v1/reports/\(try await send(.post, "/v1/reports", body)["id"].plain)/file")
@@ -147,8 +147,8 @@ extension Clerk {
         func refunded(_ payments: [Payment]) -> [DatedAmount] {
             payments.flatMap(\.refunds).map { ($0.day.description, $0.amount) }
         }
-        func column(_ name: String, of path: String) async throws -> [DatedAmount] {
-            try await get(path).columns("at", name).map { (String($0[0].prefix(10)), Self.cents($0[1])) }
+        func column(_ name: String, of path: String, by day: String = "at") async throws -> [DatedAmount] {
+            try await get(path).columns(day, name).map { (String($0[0].prefix(10)), Self.cents($0[1])) }
         }
         let views = [
             ("gifts in donations", try await column("amount", of: paths[0]), paid(gifts)),
@@ -166,6 +166,8 @@ extension Clerk {
         // The model does not know what was entered before a closing, so the books decide about the closed days.
         let inBooks = daily(try await column("paid", of: paths[3]))
         compare("report of sales beside the books", reported.map { [$0, $1] }, inBooks.map { [$0, $1] })
+        let byOwnDay = daily(try await column("paid", of: paths[3], by: "date"))
+        compare("own days of sales", byOwnDay.map { [$0, $1] }, daily(paid(sales)).map { [$0, $1] })
     }
 
     /// Returns a row for each amount of an open day. Closed months are added to the first open day, which has their
