@@ -57,7 +57,8 @@ private struct BookWindowReader: BookEntrySource {
         // All that happens to a gift after its receipt is in a booking, unless it is history.
         var needsGifts = !selection.kinds.isDisjoint(with: [.gift, .correction])
         if !needsGifts, !events.isEmpty, selection.kinds.contains(.refund) {
-            // The sums alone cannot tell whether the period has history, because they omit bounced gifts.
+            // The sums omit bounced gifts, so they can miss a gift from before the books' first day. They are still
+            // needed, because a level-8 node moves that day back without storing the former one.
             let startsEarly = try await period.snapshot
                 .firstDayOfBooks(of: selection.organization, wasAfter: selection.days.lowerBound)
             if startsEarly || offlineSums.hasHistory {
