@@ -21,7 +21,7 @@ import Testing
             "approved payouts that a dispute has uncovered",
         ]
         // The seeds with the rarest events come first.
-        let seeds = [216, 224, 232] + stride(from: 202 as UInt64, through: 400, by: 2)
+        let seeds = [202, 204, 220, 258, 270, 276] + stride(from: 202 as UInt64, through: 400, by: 2)
         runner.run(seeds: seeds, atLeast: TestTier.choose(short: 4, long: 30), seconds: 8, covering: required)
     }
 

@@ -18,7 +18,8 @@ import Testing
             "deleted customers", "closed causes", "reopened causes", "changes by staff", "disputed recurring gifts",
             "stopped recurring gifts", "shares stopped by staff", "shares that staff left too small",
         ]
-        let seeds = stride(from: 401 as UInt64, to: 800, by: 2)
+        // The seeds with the rarest events come first.
+        let seeds = [405, 417] + stride(from: 401 as UInt64, to: 800, by: 2)
         runner.run(seeds: seeds, atLeast: TestTier.choose(short: 6, long: 30), seconds: 6, covering: required)
     }
 
