@@ -39,7 +39,7 @@ struct PageAccessScene {
 
     init(_ server: TestServer, _ client: TestServer.Client) async throws {
         try await self.init(withoutRecords: server, client)
-        try await addRecords()
+        try await addRecords(hasPictures: true)
     }
 
     init(withoutRecords server: TestServer, _ client: TestServer.Client) async throws {
@@ -54,9 +54,10 @@ struct PageAccessScene {
         for name in ["visitor", "nobody"] { people[name] = Person(name: name, browser: Browser(client.client)) }
     }
 
-    mutating func addRecords() async throws {
+    mutating func addRecords(hasPictures: Bool) async throws {
         let owner = try require(users["owner"])
-        ids = try await RouteAccessTests.resources(of: owner, client, isEventPersonal: false).ids
+        ids = try await RouteAccessTests.resources(of: owner, client, isEventPersonal: false, hasPictures: hasPictures)
+            .ids
         let requester = try await client.again("requester", id: "")
         users["requester"] = requester
         try await signIn("requester", requester.username, requester.password)

@@ -54,7 +54,8 @@ import Testing
         try await WriteScene.run(mode: row.site == .live ? .live : .test) { writes in
             var scene = try await PageAccessScene(withoutRecords: writes.site.server, writes.client)
             if row.site != .empty {
-                try await scene.addRecords()
+                // The rows that show a picture run on the shared site.
+                try await scene.addRecords(hasPictures: false)
                 for request in requests { try await scene.run(request) }
             }
             do {

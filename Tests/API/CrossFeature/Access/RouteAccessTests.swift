@@ -76,10 +76,13 @@ import Testing
     }
 
     /// Creates one resource of each kind for a user.
+    ///
+    /// - Parameter hasPictures: Whether to upload pictures, whose conversion takes longer than all the rest.
     static func resources(
         of user: TestUser,
         _ client: TestServer.Client,
-        isEventPersonal: Bool = true
+        isEventPersonal: Bool = true,
+        hasPictures: Bool = true
     ) async throws -> Resources {
         var resources = Resources()
         func post(_ uri: String, _ body: String) async throws -> ReadJSON {
@@ -133,8 +136,23 @@ import Testing
         resources.ids["members"] = user.id
         let route = Array("POST /v1/donations".utf8)
         resources.ids["outcomes"] = Base64.encodeForAddresses([1] + route + [0] + Array("/v1/donations".utf8))
+        if hasPictures { try await uploadPictures(to: resources, as: user, client) }
         for part in RouteAccess.parts { try await part.create(user, client, &resources.ids) }
         return resources
+    }
+
+    private static func uploadPictures(
+        to resources: Resources,
+        as user: TestUser,
+        _ client: TestServer.Client
+    )
+        async throws
+    {
+        let cover = try await client.setPicture(SamplePicture.png, of: require(resources.ids["events"]), as: user)
+        expectEqual(cover.status, 200, "\(cover.text)")
+        let uri = "/v1/organizations/\(try require(resources.ids["organizations"]))/receipt-signature"
+        let signature = try await client.send(.put, uri, [.authorization: user.authorization], body: SamplePicture.png)
+        expectEqual(signature.status, 204, "\(signature.text)")
     }
 
     @Test func everyRouteHasAnAccessRule() async throws {

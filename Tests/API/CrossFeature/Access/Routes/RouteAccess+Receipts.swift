@@ -46,11 +46,6 @@ extension RouteAccess.Part {
 
         // The first request for a receipt issues it. Later ones must write nothing.
         let root = "/v1/organizations/\(ids["organizations"] ?? "")"
-        let owner: HTTPFields = [.authorization: user.authorization]
-        try await expectEqual(
-            client.send(.put, root + "/receipt-signature", owner, body: SamplePicture.png).status,
-            204
-        )
         let gift = root + "/gifts/\(ids["offline-gifts"] ?? "")"
         ids["receipts"] = try await client.send(.get, gift + "/receipt", as: user).json["number"].string
         for uri in ["reservations/\(sale)", "donations/\(ids["donations"] ?? "")", "transactions/\(ids["gift"] ?? "")"]
