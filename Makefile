@@ -116,7 +116,7 @@ package: programs ## build the Debian package, .build/package/gala.deb
 
 test: MORE_PACKAGES = $(TEST_PACKAGES)
 test: packages ## lint, build, and run everything that CI runs
-	@MAKE='$(MAKE)' Tests/phases.sh programs:lint,mutations-apply,local-cluster \
+	@MAKE='$(MAKE)' Tests/phases.sh lint:mutations-apply,local-cluster,programs \
 		test-programs:released-data,deployment,smoke,etcd-answers,allocations,disk-space \
 		server-tests router-tests computing-tests:typecheck-tools,kills
 

@@ -2,7 +2,7 @@
 # Usage: phases.sh STEP...
 # Runs targets of the Makefile, and prints how long each took. The output is also in .build/test.log.
 #
-# A step is a target, or TARGET:CHECK,CHECK...: a CPU-bound target that runs at the lowest priority beside checks that mostly wait.
+# A step is a target, or FILLER:TARGET,TARGET...: the filler runs at the lowest priority beside targets that leave cores idle.
 # The remaining steps run after a failure, unless it was in a build.
 set -uo pipefail
 cd "$(dirname "$0")/.."
@@ -23,20 +23,21 @@ run() {
 
 phases=()
 for step; do
-    first=${step%%:*}
-    phases+=("$first")
-    if [ "$first" = "$step" ]; then
-        run "$first" | tee -a "$log" "$times/$first.log"
-    else
+    filler=''
+    if [[ $step == *:* ]]; then
+        filler=${step%%:*}
         # SwiftPM resets the nice value of its jobs, but not their scheduling policy.
-        run "$first" chrt --idle 0 >"$times/$first.log" &
-        IFS=, read -ra checks <<<"${step#*:}"
-        for check in "${checks[@]}"; do run "$check" | tee -a "$log" "$times/$check.log"; done
-        phases+=("${checks[@]}")
-        tail -n +1 -f --pid=$! "$times/$first.log" | tee -a "$log"
-        wait
+        run "$filler" chrt --idle 0 >"$times/$filler.log" &
     fi
-    [[ $first != *programs ]] || grep -qx passed "$times/$first" || break
+    IFS=, read -ra targets <<<"${step#*:}"
+    for target in "${targets[@]}"; do run "$target" | tee -a "$log" "$times/$target.log"; done
+    phases+=("${targets[@]}")
+    if [ -n "$filler" ]; then
+        tail -n +1 -f --pid=$! "$times/$filler.log" | tee -a "$log"
+        wait
+        phases+=("$filler")
+    fi
+    ! grep -sqx FAILED "$times"/*programs || break
 done
 
 rows=() failed=() total_cpu=0
