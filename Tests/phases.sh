@@ -5,6 +5,8 @@
 # A step is a target, or FILLER:TARGET,TARGET...: the filler runs at the lowest priority beside targets that leave cores idle.
 # The remaining steps run after a failure, unless it was in a build.
 set -uo pipefail
+# Without this, an interrupt would count as the failure of one phase, and the others would run.
+trap 'exit 130' INT
 cd "$(dirname "$0")/.."
 mkdir -p .build
 log=.build/test.log times=.build/phase-times
