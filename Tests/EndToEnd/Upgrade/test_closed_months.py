@@ -22,5 +22,7 @@ def test_a_closed_month_keeps_its_bytes_and_the_bank_account_is_corrected(own_ho
     charity.take_money(by_hand=12_345)
 
     migrate(cluster)
+    # That release stores no time of a login, and an export needs a recent one.
+    charity.owner.sign_in_again()
     charity.expect_bank_to_agree(closed)
     cluster.run("galactl verify")

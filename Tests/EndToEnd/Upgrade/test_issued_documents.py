@@ -57,8 +57,13 @@ def test_issued_documents_keep_their_bytes(own_host, options, level):
     old = programs_of(level, own_host, options) if level else options.old
     cluster = Cluster(own_host, size=1, programs=old).configure(NODE_SETTINGS, sandbox=Sandbox(own_host)).bootstrap()
     await_backfills(cluster)
-    issued = [each for country in CHARITIES for each in issue(Charity(cluster, country), level)]
+    charities = [Charity(cluster, country) for country in CHARITIES]
+    issued = [each for charity in charities for each in issue(charity, level)]
     originals = [download(*each) for each in issued]
     upgrade(cluster)
+    if level == REGISTER_LEVEL:
+        # That release stores no time of a login, and a claim's schedule needs a recent one.
+        for charity in charities:
+            charity.owner.sign_in_again()
     assert [each[1] for each, original in zip(issued, originals, strict=True) if download(*each) != original] == []
     say(f"{len(issued)} downloads have kept their bytes")
