@@ -145,9 +145,7 @@ import Testing
         to resources: Resources,
         as user: TestUser,
         _ client: TestServer.Client
-    )
-        async throws
-    {
+    ) async throws {
         let cover = try await client.setPicture(SamplePicture.png, of: require(resources.ids["events"]), as: user)
         expectEqual(cover.status, 200, "\(cover.text)")
         let uri = "/v1/organizations/\(try require(resources.ids["organizations"]))/receipt-signature"
