@@ -77,7 +77,7 @@ import Testing
 
     /// Creates one resource of each kind for a user.
     ///
-    /// - Parameter hasPictures: Whether to upload pictures, whose conversion takes longer than all the rest.
+    /// - Parameter hasPictures: Whether to upload pictures, which is slow because it starts libvips several times.
     static func resources(
         of user: TestUser,
         _ client: TestServer.Client,
