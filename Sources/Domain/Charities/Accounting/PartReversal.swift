@@ -48,7 +48,9 @@ enum PartReversal {
             payment.status = .received
         } else {
             guard let index = payment.refunds.lastIndex(where: { $0.date == day && $0.amount == -part.amount }) else {
-                return payment.refunds.isEmpty ? .nothingLeft : .changed
+                // Refunds have no ids. One that shares neither the day nor the amount with the line is another refund.
+                let isCorrected = payment.refunds.contains { $0.date == day || $0.amount == -part.amount }
+                return isCorrected ? .changed : .nothingLeft
             }
             payment.refunds.remove(at: index)
         }
