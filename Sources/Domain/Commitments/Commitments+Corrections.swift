@@ -58,6 +58,15 @@ extension PartyCommitments {
         return balance.writtenOff > 0 && (reopened.due != due || hasOldGift)
     }
 
+    /// Returns whether staff have written off what a gift left due. Without the gift, its amount would be written off too.
+    func hasWriteOff(after gift: Commitment.GiftReference) -> Bool {
+        let settling = settlingGifts.filter { $0 != gift }
+        return commitments.contains { entry in
+            entry.gifts.contains(gift)
+                && (entry.decision == .writtenOff || entry.gifts.contains(where: settling.contains))
+        }
+    }
+
     /// Makes the written-off rest of one commitment due again, also if a payment had settled it together with others.
     fileprivate mutating func reopen(_ entry: Commitment) {
         let closed = commitments.filter { $0.uncovered == 0 }.map(\.id)

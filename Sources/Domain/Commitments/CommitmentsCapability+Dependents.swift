@@ -50,11 +50,24 @@ extension CommitmentsCapability: DependentProvider {
         )
     }
 
-    /// A void gift no longer pays its promise, so it does not block its removal.
+    /// A void gift no longer pays its promise, so it does not block its removal. A write-off relies even on a payment
+    /// that the import itself has applied.
     private static func paidPromises(of removal: MoneyRemoval) async throws -> [Dependent] {
         let keys = removal.gifts.map { CommitmentKeys.reference($0.id.rawValue, of: $0.event) }
-        let applied = zip(removal.gifts, try await removal.snapshot.entries(at: keys)).filter { $1 != nil }.map(\.0)
+        let references = try await removal.snapshot.optionalRecords(CommitmentReference.self, at: keys)
+        var applied: [OfflineGift] = []
+        var partyKeys: [DomainKey] = []
+        for case (let gift, let reference?) in zip(removal.gifts, references) {
+            applied.append(gift)
+            partyKeys.append(CommitmentKeys.party(reference.party, of: gift.event))
+        }
+        if applied.isEmpty { return [] }
+        let parties = try await removal.snapshot.optionalRecords(PartyCommitments.self, at: partyKeys)
+        let beforeWriteOffs = zip(applied, parties).filter { gift, own in
+            own?.hasWriteOff(after: Commitment.GiftReference(gift.id, isOffline: true)) == true
+        }
         return [
+            Dependent(.staff, .blocks, on: beforeWriteOffs.map { MoneyReference($0.0.id) }),
             Dependent(.promise, .blocks, on: applied.filter { !$0.isVoid }.map { MoneyReference($0.id) }),
             Dependent(.promise, .keeps, on: applied.filter(\.isVoid).map { MoneyReference($0.id) }),
         ]

@@ -74,6 +74,9 @@ extension PartyCommitments {
             + instalments.map { ($0.gift, $0) }
     }
 
+    /// The gifts with which staff have written off the rest of their commitments.
+    var settlingGifts: [Commitment.GiftReference] { gifts.filter { $0.instalment?.settles ?? true }.map(\.reference) }
+
     /// For each of ``gifts``, the amount that it covers of each commitment. A gift covers its oldest commitment first.
     var shares: [[Int64]] {
         var rests = commitments.map(\.amount)
@@ -108,7 +111,7 @@ extension PartyCommitments {
     /// Recomputes ``Commitment/uncovered`` from the gifts.
     mutating func rebalance() {
         let shares = shares
-        let settling = gifts.filter { $0.instalment?.settles ?? true }.map(\.reference)
+        let settling = settlingGifts
         for index in commitments.indices {
             let rest = shares.reduce(commitments[index].amount) { $0 - $1[index] }
             commitments[index].uncovered = commitments[index].gifts.contains(where: settling.contains) ? 0 : rest

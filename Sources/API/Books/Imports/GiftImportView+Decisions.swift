@@ -19,7 +19,7 @@ extension GiftImportView {
                 case .otherImport: "Another import has it too."
                 case .deposit: "It is in a deposit."
                 case .document: "The donor has a receipt or statement for it, or it is in a Gift Aid claim."
-                case .staff: "You have recorded a correction, refund or bounce."
+                case .staff: "You have recorded a correction, refund, bounce or write-off."
                 case .promise: "You have attached it to a promise."
                 }
         }

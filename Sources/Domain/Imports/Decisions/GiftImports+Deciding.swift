@@ -68,8 +68,8 @@ extension GiftImports {
     private static let moneyInUse = DomainError(
         .conflict,
         "import-changed-since",
-        "A refund, bounce, deposit, promise, correction or other line relies on this line's money. Change that first, "
-            + "or correct the payment itself."
+        "A refund, bounce, deposit, promise, write-off, correction or other line relies on this line's money. "
+            + "Change that first, or correct the payment itself."
     )
 
     private static let unknownTarget = DomainError.invalid(

@@ -10,6 +10,7 @@ import KVStore
 /// | what relies on the money                 | an undo   | a changed decision |
 /// | ---------------------------------------- | --------- | ------------------ |
 /// | a deposit, a refund, a bounce, a promise | keeps it  | is refused         |
+/// | a write-off of the rest of a promise     | keeps it  | is refused         |
 /// | another line                             | keeps it  | is refused         |
 /// | a corrected sale or movement             | keeps it  | is refused         |
 /// | a corrected or voided gift               | keeps it  | removes it         |

@@ -11,7 +11,8 @@ package struct KeptMoney: Record, Hashable {
         case deposit
         /// A receipt or statement that the donor has, a Gift Aid claim, or the email that a buyer's order is paid.
         case document
-        /// Staff have since refunded, bounced, voided or corrected the money, or excluded the gift from Gift Aid.
+        /// Staff have since refunded, bounced, voided or corrected the money, excluded the gift from Gift Aid, or
+        /// written off the rest of the promise that it pays.
         case staff
         /// The gift pays a promise.
         case promise

@@ -124,6 +124,43 @@ import Testing
         }
     }
 
+    /// Without the line's payment, the write-off would silently grow by its amount.
+    @Test(arguments: [false, true]) func aPaymentStaysWhileTheRestIsWrittenOff(byLastCheque: Bool) async throws {
+        try await Self.afterDinner { scene, order in
+            let event = "/v1/events/\(scene.event)"
+            let upload = try await scene.previewStatement(["2031-03-08,Zoë Nair,Paddle 113,1000.00,,1000.00"])
+            try await scene.confirmStatement(upload)
+            let id = try await require(scene.json(.get, event + "/commitments")["items"][0]["id"].string)
+            if byLastCheque {
+                let cheque = #""amount": 50000, "keepRestDue": false, "method": "cheque", "date": "2031-03-09""#
+                try await scene.create(event + "/commitment-payments", #"{"promiserId": "\#(order)", \#(cheque)}"#)
+            } else {
+                try await scene.create(event + "/commitments/\(id)/write-off")
+            }
+
+            let body = #"{"decision": "open"}"#
+            let reopened = try await scene.client.send(.put, upload + "/decisions/2", as: scene.tess, body: body)
+            expectEqual(reopened.code, "import-changed-since")
+            try await expectEqual(scene.undoStatement(upload), [KeptRow(amount: 100_000, reason: "staff")])
+            try await scene.browser().open(scene.importPage(upload)).text.expect(has: "bounce or write-off")
+            let balance = try await scene.json(.get, event + "/commitments")["items"][0]["balance"]
+            expectEqual(balance["writtenOff"].int, byLastCheque ? 250_000 : 300_000)
+        }
+    }
+
+    @Test func anUndoRemovesAPaymentWhoseWriteOffWasUndone() async throws {
+        try await Self.afterDinner { scene, order in
+            let upload = try await scene.previewStatement(["2031-03-08,Zoë Nair,Paddle 113,1000.00,,1000.00"])
+            try await scene.confirmStatement(upload)
+            let promises = "/v1/events/\(scene.event)/commitments"
+            let id = try await require(scene.json(.get, promises)["items"][0]["id"].string)
+            try await scene.create(promises + "/\(id)/write-off")
+            try await scene.create(promises + "/\(id)/reopen")
+            try await expectEqual(scene.undoStatement(upload), [])
+            try await expectEqual(Self.due(order, scene), [150_000, 400_000])
+        }
+    }
+
     @Test(arguments: [false, true]) func anExcessStaysWithItsPaymentOrItsPromise(isAttached: Bool) async throws {
         try await Self.afterDinner { scene, order in
             let rows = ["2031-03-09,Acme Ltd,INV-000001,2000.00,,2000.00"]

@@ -92,6 +92,7 @@ extension Clerk {
         guard let position = dice.pick(imported.imports.indices) else { return }
         let undone = imported.imports.remove(at: position)
         let confirmed = paymentsOfPaidOrders
+        let beforeWriteOffs = paymentsOfWrittenOffPromises
         try await send(.post, "/v1/imports/\(undone.id)/undo")
         try await runJobsAndReadMail()
         imported.overlooked = imported.overlooked.filter { imported.firstImport(of: $0) != nil }
@@ -106,6 +107,7 @@ extension Clerk {
             entries[index] = nil
         }
         try requireKept(confirmed, because: "its buyer was told that the order is paid")
+        try requireKept(beforeWriteOffs, because: "the rest of its promise is written off")
         try await forgetUndoneDonors()
     }
 

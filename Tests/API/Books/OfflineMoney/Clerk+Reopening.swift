@@ -21,7 +21,7 @@ extension Clerk {
         }
         statements.decided.remove(line)
         guard isBooked else { return }
-        if hasDependents(line) { throw Failure("line \(line) is reopened, although a refund or bounce relies on it") }
+        if hasDependents(line) { throw Failure("line \(line) is reopened, although something relies on it") }
         statements.booked.remove(line)
         let subject = charity.statement[line].subject
         // Unlike an undo, a reopening also removes a gift that staff have corrected.
@@ -35,7 +35,8 @@ extension Clerk {
 
     private func hasDependents(_ line: Int) -> Bool {
         switch charity.statement[line].subject {
-        case .transfer(let index): entries[index]?.payment.refunds.isEmpty == false
+        case .transfer(let index):
+            entries[index].map { !$0.payment.refunds.isEmpty || paymentsOfWrittenOffPromises.contains($0.id) } ?? false
         case .deposit(let number): charity.deposits[number].payments.contains { entries[$0]?.payment.bouncedOn != nil }
         case .bounce, .refund, .giftAid, .other: false
         }
@@ -45,8 +46,16 @@ extension Clerk {
         switch charity.statement[line].subject {
         case .transfer(let index): hasDependents(line) || entries[index]?.isOnlyImported == false
         case .deposit: hasDependents(line)
-        case .bounce, .refund, .giftAid, .other: false
+        case .refund: hasLostRefund(line)
+        case .bounce, .giftAid, .other: false
         }
+    }
+
+    /// Returns whether the entries lack a line's refund. The clerk overwrites it if an earlier refund is missing.
+    func hasLostRefund(_ number: Int) -> Bool {
+        let line = charity.statement[number]
+        guard case .refund(let index, _) = line.subject, let entry = entries[index] else { return false }
+        return !entry.payment.refunds.contains { $0.day == line.day && $0.amount == -line.amount }
     }
 
     // MARK: What is due
@@ -64,6 +73,11 @@ extension Clerk {
                 && payments.map(\.amount).total == charity.orders[index].price
         }
         return Set(paid.flatMap { entered(for: .order($0)) }.map(\.id))
+    }
+
+    var paymentsOfWrittenOffPromises: Set<String> {
+        let closed = charity.promises.indices.filter { charity.promises[$0].isWrittenOff } + dinner.wrongWriteOffs
+        return Set(closed.flatMap { entered(for: .promise($0)) }.map(\.id))
     }
 
     func requireKept(_ payments: Set<String>, because reason: String) throws {

@@ -81,6 +81,7 @@ extension Clerk {
         guard let position = dice.pick(statements.uploads.indices) else { return }
         let undone = statements.uploads.remove(at: position)
         let confirmed = paymentsOfPaidOrders
+        let beforeWriteOffs = paymentsOfWrittenOffPromises
         try await send(.post, "/v1/imports/\(undone.id)/undo")
         try await runJobsAndReadMail()
         // Nothing else may change, which the final comparison checks.
@@ -89,6 +90,7 @@ extension Clerk {
             if statements.booked.remove(line) != nil { try await noteUndo(of: line) }
         }
         try requireKept(confirmed, because: "its buyer was told that the order is paid")
+        try requireKept(beforeWriteOffs, because: "the rest of its promise is written off")
         try await forgetUndoneDonors()
     }
 

@@ -67,7 +67,11 @@ extension Clerk {
         for decision in try await imports.remainders(of: organization, for: user).outdated {
             let line = try line(of: decision)
             let seen = try require(decision.appearances.last)
-            if statements.booked.contains(line) { throw Failure("line \(line) has lost what it has booked") }
+            if statements.booked.contains(line) {
+                // The clerk will correct that payment, after which the line must no longer be listed.
+                if hasLostRefund(line) { continue }
+                throw Failure("line \(line) has lost what it has booked")
+            }
             _ = try await imports.decide(
                 line: seen.line,
                 of: seen.upload,

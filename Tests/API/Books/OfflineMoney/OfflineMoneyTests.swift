@@ -6,13 +6,15 @@ import Testing
 @Suite struct OfflineMoneyTests {
     /// The short run has each bank's layout, and both countries. Seed 223 restores a receipt after a wrong merge.
     /// In seed 7, a payment for tickets is entered after its month was closed.
-    private static let seeds = TestTier.seeds("MONEY_SEEDS", short: "1,2,5,7,223", long: "1..500")
+    /// In seed 373, a statement is undone after the rest of a promise that it pays was written off.
+    private static let seeds = TestTier.seeds("MONEY_SEEDS", short: "1,2,5,7,223,373", long: "1..500")
 
     @Test(.serialized, arguments: seeds) func booksDuesAndDocumentsAgreeWithTheModel(seed: UInt64) async throws {
         try await check(seed) { try await $0.run() }
     }
 
-    @Test(.serialized, arguments: TestTier.seeds("MONEY_SEEDS", short: "3,4", long: "1..300"))
+    /// In seed 272, the clerk overwrites a refund that a line has booked.
+    @Test(.serialized, arguments: TestTier.seeds("MONEY_SEEDS", short: "3,4,272", long: "1..300"))
     func aReopenedLineLosesItsMoneyUnlessSomethingReliesOnIt(seed: UInt64) async throws {
         try await check(seed) { clerk in
             clerk.reopensLines = true
