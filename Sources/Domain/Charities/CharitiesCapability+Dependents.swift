@@ -23,12 +23,7 @@ extension CharitiesCapability: DependentProvider {
         let snapshot = removal.snapshot
         var changed: [MoneyRemoval.Movement] = []
         for movement in removal.movements {
-            let reversal = try await PartReversal(
-                movement.part,
-                on: movement.day,
-                of: removal.organization,
-                in: snapshot
-            )
+            let reversal = try await PartReversal(movement, of: removal.organization, in: snapshot)
             if case .changed = reversal { changed.append(movement) }
         }
         return Dependent(.staff, .blocks, on: changed)

@@ -61,10 +61,13 @@ extension PartyCommitments {
     /// Returns whether staff have written off what a gift left due. Without the gift, its amount would be written off too.
     func hasWriteOff(after gift: Commitment.GiftReference) -> Bool {
         let settling = settlingGifts.filter { $0 != gift }
-        return commitments.contains { entry in
-            entry.gifts.contains(gift)
-                && (entry.decision == .writtenOff || entry.gifts.contains(where: settling.contains))
+        // The other gifts of a commitment would make up for the gift, and then cover less of their later commitments.
+        var affected: Set = [gift]
+        for entry in commitments where entry.gifts.contains(where: affected.contains) {
+            if entry.decision == .writtenOff || entry.gifts.contains(where: settling.contains) { return true }
+            affected.formUnion(entry.gifts)
         }
+        return false
     }
 
     /// Makes the written-off rest of one commitment due again, also if a payment had settled it together with others.

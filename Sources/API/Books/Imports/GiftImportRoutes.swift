@@ -262,8 +262,9 @@ struct GiftImportRoutes: SimpleRouteGroup {
                 "Starts reversing a finished import: its gifts, payments and changes, except those in `kept`. Idempotent.",
                 details: """
                     It fails with `import-changed-since` if one of the import's refunds or replacements has since been \
-                    changed or imported again, or if a replacement is in a deposit or pays a promise. A donor's \
-                    details are restored only for that donor's last eight imports.
+                    changed or imported again, if a replacement is in a deposit or pays a promise, or if a write-off \
+                    relies on an amount that the import has raised. A donor's details are restored only for that \
+                    donor's last eight imports.
                     """,
                 for: .users(foreign: 404),
                 key: .optional,

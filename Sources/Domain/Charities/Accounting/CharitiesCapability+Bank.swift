@@ -170,8 +170,12 @@ extension CharitiesCapability: BankAccountKeeper {
 
     // MARK: Reversing
 
-    package static func reverse(_ part: LinePart, _ clerk: BankClerk, in txn: Transaction) async throws -> Bool {
-        switch try await PartReversal(part, on: clerk.date, of: clerk.organization, in: txn) {
+    package static func reverse(
+        _ movement: MoneyRemoval.Movement,
+        _ clerk: BankClerk,
+        in txn: Transaction
+    ) async throws -> Bool {
+        switch try await PartReversal(movement, of: clerk.organization, in: txn) {
         case .changed: return false
         case .nothingLeft: break
         case .deposit(let old):

@@ -14,9 +14,9 @@ enum PartReversal {
     /// `restored` is the payment without the bounce or the refund.
     case returnedMoney(RecordedPayment, restored: OfflinePayment)
 
-    /// - Parameter day: The day of the part's line.
-    init(_ part: LinePart, on day: CalendarDate, of organization: OrganizationID, in view: some RecordView) async throws
-    {
+    init(_ movement: MoneyRemoval.Movement, of organization: OrganizationID, in view: some RecordView) async throws {
+        let part = movement.part
+        let day = movement.day
         self = .nothingLeft
         guard let id = part.target?.id else { return }
         do {
@@ -34,23 +34,29 @@ enum PartReversal {
                 let schedule = try await view.giftAidSchedule(GiftAidClaimID(id), of: organization)
                 guard let paidOn = schedule.claim.paidOn else { return }
                 self = paidOn == day && schedule.claim.paid == part.amount ? .claimPayment(schedule) : .changed
-            default: self = Self.ofReturn(part, on: day, try await RecordedPayment(id, of: organization, in: view))
+            default: self = Self.ofReturn(movement, try await RecordedPayment(id, of: organization, in: view))
             }
         } catch let error as DomainError where error.kind == .absent {
             // The record has been deleted with its movements.
         }
     }
 
-    private static func ofReturn(_ part: LinePart, on day: CalendarDate, _ recorded: RecordedPayment) -> PartReversal {
+    private static func ofReturn(_ movement: MoneyRemoval.Movement, _ recorded: RecordedPayment) -> PartReversal {
+        let part = movement.part
+        let day = movement.day
         var payment = recorded.payment
         if part.action == .bounce {
             guard payment.bouncedOn == day else { return payment.bouncedOn == nil ? .nothingLeft : .changed }
             payment.status = .received
         } else {
             guard let index = payment.refunds.lastIndex(where: { $0.date == day && $0.amount == -part.amount }) else {
-                // Refunds have no ids. One that shares neither the day nor the amount with the line is another refund.
-                let isCorrected = payment.refunds.contains { $0.date == day || $0.amount == -part.amount }
-                return isCorrected ? .changed : .nothingLeft
+                // Refunds have no ids, so any that staff have entered for the bank may be the corrected one, unless it
+                // has a line of its own.
+                var unexplained = payment.refunds.filter { $0.isByHand && !$0.isFromHand }.map(\.amount)
+                for amount in movement.otherRefunds {
+                    if let index = unexplained.firstIndex(of: amount) { unexplained.remove(at: index) }
+                }
+                return unexplained.isEmpty ? .nothingLeft : .changed
             }
             payment.refunds.remove(at: index)
         }

@@ -36,10 +36,10 @@ package protocol BankAccountKeeper: MoneyProvider {
     /// Records a bounce, a refund or the payment of a Gift Aid claim, in the transaction that decides the line.
     static func book(_ part: LinePart, _ clerk: BankClerk, in txn: Transaction) async throws
 
-    /// Reverses a part. It checks no permission, because an undo must finish.
+    /// Reverses a movement. It checks no permission, because an undo must finish.
     ///
     /// - Returns: False, without a write, if the movement has changed since its dependents were read.
-    static func reverse(_ part: LinePart, _ clerk: BankClerk, in txn: Transaction) async throws -> Bool
+    static func reverse(_ movement: MoneyRemoval.Movement, _ clerk: BankClerk, in txn: Transaction) async throws -> Bool
 }
 
 /// The user, day and services with which one line is booked.

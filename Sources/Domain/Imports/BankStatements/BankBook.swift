@@ -138,21 +138,33 @@ struct BankBook {
     /// Returns the part of one record's movements that no line explains.
     private mutating func subtractLines(from movements: [BankEntry]) -> [BankEntry] {
         var rest = movements
+        for (line, amount) in shares(of: movements) {
+            let rank = { (entry: BankEntry) in (abs(entry.money.amount - amount), entry.distance(to: line)) }
+            let possible = rest.indices.filter { rest[$0].money.amount.signum() == amount.signum() }
+            guard let index = possible.min(by: { rank(rest[$0]) < rank(rest[$1]) }) else { continue }
+            let open = rest[index].money
+            let taken = abs(amount) < abs(open.amount) ? amount : open.amount
+            explained.append(rest[index])
+            covered[line.id, default: 0] += taken
+            rest[index].money = Money(open.amount - taken, open.currency)
+        }
+        return rest.filter { $0.money.amount != 0 }
+    }
+
+    /// Returns the lines that account for one record's movements. Those with a movement's day and amount come first, so
+    /// that a line whose own movement was removed does not take theirs.
+    private func shares(of movements: [BankEntry]) -> [(line: LineDecision, amount: Int64)] {
+        var exact: [(line: LineDecision, amount: Int64)] = []
+        var others = exact
         for id in movements.first?.item.claimedIDs ?? [] {
             for line in claims[id] ?? [] {
                 for amount in line.amounts(of: id) {
-                    let rank = { (entry: BankEntry) in (abs(entry.money.amount - amount), entry.distance(to: line)) }
-                    let possible = rest.indices.filter { rest[$0].money.amount.signum() == amount.signum() }
-                    guard let index = possible.min(by: { rank(rest[$0]) < rank(rest[$1]) }) else { continue }
-                    let open = rest[index].money
-                    let taken = abs(amount) < abs(open.amount) ? amount : open.amount
-                    explained.append(rest[index])
-                    covered[line.id, default: 0] += taken
-                    rest[index].money = Money(open.amount - taken, open.currency)
+                    let isExact = movements.contains { $0.date == line.date && $0.money.amount == amount }
+                    if isExact { exact.append((line, amount)) } else { others.append((line, amount)) }
                 }
             }
         }
-        return rest.filter { $0.money.amount != 0 }
+        return exact + others
     }
 }
 
@@ -189,7 +201,8 @@ extension MoneyItem {
 }
 
 extension LineDecision {
-    fileprivate func amounts(of id: MoneyReference) -> [Int64] {
+    /// Returns the amounts with which the line accounts for a record that it claims.
+    func amounts(of id: MoneyReference) -> [Int64] {
         parts.isEmpty ? [money.amount] : parts.filter { $0.target == id }.map(\.amount)
     }
 }

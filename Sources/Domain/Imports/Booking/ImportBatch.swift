@@ -72,7 +72,7 @@ struct ImportBatch {
             upload.changeCount += all.count
         }
         for id in removedSales { try await removeSale(id, in: txn, context) }
-        try await reverseParts(in: txn, context)
+        try await reverseParts(in: txn, book.reader.snapshot, context)
         try await writeDecisions(for: &upload, added: gifts, in: book, context)
         try await book.save()
         for (digest, row) in rows.sorted(by: { $0.key.bytes.lexicographicallyPrecedes($1.key.bytes) }) {
@@ -100,10 +100,11 @@ struct ImportBatch {
         }
     }
 
-    private func reverseParts(in txn: Transaction, _ context: DonorContext) async throws {
+    private func reverseParts(in txn: Transaction, _ snapshot: Snapshot, _ context: DonorContext) async throws {
         guard let line = reversed, let user = upload.actor, let keeper = context.bankKeeper else { return }
-        for part in line.parts where part.isKeepers {
-            guard try await keeper.reverse(part, BankClerk(line, by: user, context), in: txn) else { throw Overtaken() }
+        let clerk = BankClerk(line, by: user, context)
+        for movement in try await snapshot.movements(of: line) {
+            guard try await keeper.reverse(movement, clerk, in: txn) else { throw Overtaken() }
         }
     }
 

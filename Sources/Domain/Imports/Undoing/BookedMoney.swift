@@ -59,13 +59,13 @@ struct BookedMoney {
         for case let sale? in try await snapshot.optionalRecords(OfflineSale.self, at: saleKeys) {
             sales[sale.id] = sale
         }
+        var movements: [MoneyRemoval.Movement] = []
+        for line in lines { movements += try await snapshot.movements(of: line) }
         let removal = MoneyRemoval(
             organization: organization,
             gifts: wanted + otherGifts.compactMap(\.self),
             sales: saleIDs.compactMap { sales[$0] },
-            movements: lines.flatMap { line in
-                line.parts.filter(\.isKeepers).map { MoneyRemoval.Movement(line: line.id, part: $0, day: line.date) }
-            },
+            movements: movements,
             snapshot: snapshot
         )
         for dependent in try await context.dependents.of(removal) { add(dependent) }
@@ -118,6 +118,12 @@ struct BookedMoney {
 
     /// Returns whether a dependent blocks the removal of a gift or a sale, as a deposit does.
     func isInUse(_ money: MoneyReference) -> Bool { dependents[money]?.contains { $0.effect == .blocks } == true }
+
+    /// Returns whether staff have written off what a gift left due. No other act of theirs blocks a gift's removal.
+    func hasWriteOff(after gift: OfflineGiftID) -> Bool {
+        let all = dependents[MoneyReference(gift)] ?? []
+        return all.contains { $0.effect == .blocks && $0.kind == KeptMoney.Reason.staff.name }
+    }
 
     /// Returns whether a line's decision must stay, because something relies on what the line has booked.
     func preventsChange(of line: LineDecision) -> Bool {

@@ -222,7 +222,7 @@ extension GiftImports {
         }
     }
 
-    /// Refuses the undo if anything relies on a refund or a replacement, because neither can pass to another import.
+    /// Refuses the undo if anything relies on a change to an earlier gift, which cannot pass to another import.
     private func checkDependents(
         of changes: [ImportChange],
         _ gifts: [OfflineGiftID: OfflineGift],
@@ -249,10 +249,17 @@ extension GiftImports {
                 booked.imports[id].map { ($0, id) > confirmed } == true
             }
             let isUsed = change.replacement != nil && booked.isInUse(MoneyReference(gift.id))
-            guard later != nil || isUsed else { continue }
-            let event =
-                later.map { "listed again by import \($0). Undo that import first." }
-                ?? "deposited or attached to a promise. Correct the gift instead."
+            let wouldShrink = change.oldAmount.map { $0 < gift.money.amount } ?? false
+            let event: String
+            if let later {
+                event = "listed again by import \(later). Undo that import first."
+            } else if isUsed {
+                event = "deposited or attached to a promise. Correct the gift instead."
+            } else if wouldShrink, booked.hasWriteOff(after: gift.id) {
+                event = "followed by a write-off of the rest of its promise. Undo the write-off first."
+            } else {
+                continue
+            }
             let detail = "Line \(change.line) cannot be undone: \(gift.mention) has since been \(event)"
             throw DomainError(.conflict, "import-changed-since", detail)
         }

@@ -14,6 +14,8 @@ package struct MoneyRemoval: IntendedChange {
         let line: LineID
         package let part: LinePart
         package let day: CalendarDate
+        /// For a refund, the amounts of the same payment's refunds for which other lines account.
+        package let otherRefunds: [Int64]
     }
 
     package let organization: OrganizationID
@@ -21,6 +23,22 @@ package struct MoneyRemoval: IntendedChange {
     package let sales: [OfflineSale]
     package let movements: [Movement]
     package let snapshot: Snapshot
+}
+
+extension Snapshot {
+    /// Returns the movements that the ``BankAccountKeeper`` has booked for a line.
+    func movements(of line: LineDecision) async throws -> [MoneyRemoval.Movement] {
+        var movements: [MoneyRemoval.Movement] = []
+        for part in line.parts where part.isKeepers {
+            var otherRefunds: [Int64] = []
+            if part.action == .refund, let payment = part.target {
+                let others = try await claims(of: [payment], line.organization)[0].filter { $0.id != line.id }
+                otherRefunds = others.flatMap { $0.amounts(of: payment) }.filter { $0 < 0 }.map { -$0 }
+            }
+            movements.append(.init(line: line.id, part: part, day: line.date, otherRefunds: otherRefunds))
+        }
+        return movements
+    }
 }
 
 extension Dependent {

@@ -127,22 +127,28 @@ import Testing
         }
     }
 
-    /// The line has booked a refund of 30 on 8 March, which staff replace. Another one's day and amount both differ.
-    @Test(arguments: [(3_100, "08", false), (3_000, "07", false), (1_000, "06", true)])
-    func aLineIsDecidedAgainOnlyIfItsRefundIsGone(amount: Int, day: String, isGone: Bool) async throws {
+    /// Two lines have booked refunds of 30, on 4 and 8 March. Staff then remove or correct the second.
+    @Test(arguments: [nil, 2_950]) func aLineIsDecidedAgainOnlyIfItsRefundIsGone(correctedAmount: Int?) async throws {
         try await TreasurerScene.run { scene in
             let gift = try await scene.cheque(10_000, on: "2031-03-01", method: "transfer")
-            var table = try await scene.bankTable(with: ["2031-03-08,Margaret Okafor,,,30.00,"])
-            try await table.decideFirst(as: "Refund of")
-            let refund = #"{"amount": \#(amount), "date": "2031-03-\#(day)", "from": "bank"}"#
-            try await scene.create(scene.uri + "/offline-payments/\(gift)/correct", #"{"refunds": [\#(refund)]}"#)
-            let upload = try await "/v1/imports/" + require(scene.items("/imports").first?["id"].string)
+            var table = try await scene.bankTable(with: ["04", "08"].map { "2031-03-\($0),Margaret Okafor,,,30.00," })
+            for _ in 0..<2 { try await table.decideFirst(as: "Refund of") }
+            var refunds = [#"{"amount": 3000, "date": "2031-03-04", "from": "bank"}"#]
+            if let correctedAmount {
+                refunds.append(#"{"amount": \#(correctedAmount), "date": "2031-03-07", "from": "bank"}"#)
+            }
+            let correction = #"{"refunds": [\#(refunds.joined(separator: ", "))]}"#
+            try await scene.create(scene.uri + "/offline-payments/\(gift)/correct", correction)
+            try await table.reload()
+            expectEqual(table.outdated.map { $0.day.prefix(5) }, ["8 Mar"])
 
+            let upload = try await "/v1/imports/" + require(scene.items("/imports").first?["id"].string)
             let body = #"{"decision": "open"}"#
-            let reopened = try await scene.client.send(.put, upload + "/decisions/2", as: scene.tess, body: body)
-            expectEqual(reopened.code, isGone ? nil : "import-changed-since")
-            try await expectEqual(scene.bankTable().rows.count, isGone ? 1 : 0)
-            try await expectEqual(scene.validGifts(), [NetGift(donor: "Margaret Okafor", amount: 10_000 - amount)])
+            let reopened = try await scene.client.send(.put, upload + "/decisions/3", as: scene.tess, body: body)
+            expectEqual(reopened.code, correctedAmount == nil ? nil : "import-changed-since")
+            try await expectEqual(scene.bankTable().rows.count, correctedAmount == nil ? 1 : 0)
+            let net = 7_000 - (correctedAmount ?? 0)
+            try await expectEqual(scene.validGifts(), [NetGift(donor: "Margaret Okafor", amount: net)])
         }
     }
 

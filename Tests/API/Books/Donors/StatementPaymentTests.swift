@@ -148,6 +148,47 @@ import Testing
         }
     }
 
+    /// The line pays a part of the first promise. A cheque that reaches the second would move up without the line.
+    @Test(arguments: [false, true]) func aPaymentStaysForTheWriteOffOfALaterPromise(hasCheque: Bool) async throws {
+        try await Self.afterDinner { scene, order in
+            let event = "/v1/events/\(scene.event)"
+            let later = try await scene.create(event + "/commitments", #"{"paddle": 113, "amount": 200000}"#)
+            let upload = try await scene.previewStatement(["2031-03-08,Zoë Nair,Paddle 113,1000.00,,1000.00"])
+            try await scene.confirmStatement(upload)
+            if hasCheque {
+                let cheque = #""amount": 350000, "method": "cheque", "date": "2031-03-09""#
+                try await scene.create(event + "/commitment-payments", #"{"promiserId": "\#(order)", \#(cheque)}"#)
+            }
+            try await scene.create(event + "/commitments/\(later)/write-off")
+            let kept = hasCheque ? [KeptRow(amount: 100_000, reason: "staff")] : []
+            try await expectEqual(scene.undoStatement(upload), kept)
+        }
+    }
+
+    @Test func aRaisedAmountStaysWhileTheRestIsWrittenOff() async throws {
+        try await Self.afterDinner { scene, order in
+            func book(_ amount: Int) async throws -> String {
+                let header = "Transaction ID,Name,Amount,Date,Method"
+                let upload = try await scene.previewStatement(["T1,Ada,\(amount),2031-03-05,cheque"], header: header)
+                try await scene.json(.patch, upload, #"{"otherAnswers": {"replacing": "replace"}}"#)
+                try await scene.create(upload + "/confirm")
+                return upload
+            }
+            let event = "/v1/events/\(scene.event)"
+            _ = try await book(1_000)
+            let gift = try await require(scene.offlineGiftIDs().first)
+            try await scene.create(event + "/promisers/\(order)/attached-gifts", #"{"giftId": "\#(gift)"}"#)
+            let correction = try await book(1_500)
+            let id = try await require(scene.json(.get, event + "/commitments")["items"][0]["id"].string)
+            try await scene.create(event + "/commitments/\(id)/write-off")
+            try await scene.post(correction + "/undo", "{}").text.expect(has: "Undo the write-off first.")
+
+            try await scene.create(event + "/commitments/\(id)/reopen")
+            try await scene.undoStatement(correction)
+            try await expectEqual(Self.due(order, scene), [150_000, 300_000])
+        }
+    }
+
     @Test func anUndoRemovesAPaymentWhoseWriteOffWasUndone() async throws {
         try await Self.afterDinner { scene, order in
             let upload = try await scene.previewStatement(["2031-03-08,Zoë Nair,Paddle 113,1000.00,,1000.00"])
