@@ -87,7 +87,7 @@ struct Comparison {
 }
 
 /// A transaction: the comparisons choose one of two lists of steps.
-struct Conditional {
+struct Conditional: Sendable {
     let comparisons: [Comparison]
     let success: [Step]
     let failure: [Step]
@@ -100,7 +100,9 @@ struct Conditional {
 }
 
 /// A call on keys, alone or in a transaction.
-enum Step {
+///
+/// It and ``Conditional`` contain each other, so a debug build would not infer that they are `Sendable`.
+enum Step: Sendable {
     case range(RangeRequest)
     case put(PutRequest)
     case delete(DeleteRequest)
