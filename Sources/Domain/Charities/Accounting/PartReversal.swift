@@ -34,32 +34,39 @@ enum PartReversal {
                 let schedule = try await view.giftAidSchedule(GiftAidClaimID(id), of: organization)
                 guard let paidOn = schedule.claim.paidOn else { return }
                 self = paidOn == day && schedule.claim.paid == part.amount ? .claimPayment(schedule) : .changed
-            default: self = Self.ofReturn(movement, try await RecordedPayment(id, of: organization, in: view))
+            case .bounce: self = Self.ofBounce(on: day, try await RecordedPayment(id, of: organization, in: view))
+            default: self = Self.ofRefund(movement, try await RecordedPayment(id, of: organization, in: view))
             }
         } catch let error as DomainError where error.kind == .absent {
             // The record has been deleted with its movements.
         }
     }
 
-    private static func ofReturn(_ movement: MoneyRemoval.Movement, _ recorded: RecordedPayment) -> PartReversal {
-        let part = movement.part
-        let day = movement.day
+    private static func ofBounce(on day: CalendarDate, _ recorded: RecordedPayment) -> PartReversal {
         var payment = recorded.payment
-        if part.action == .bounce {
-            guard payment.bouncedOn == day else { return payment.bouncedOn == nil ? .nothingLeft : .changed }
-            payment.status = .received
-        } else {
-            guard let index = payment.refunds.lastIndex(where: { $0.date == day && $0.amount == -part.amount }) else {
-                // Refunds have no ids, so any that staff have entered for the bank may be the corrected one, unless it
-                // has a line of its own.
-                var unexplained = payment.refunds.filter { $0.isByHand && !$0.isFromHand }.map(\.amount)
-                for amount in movement.otherRefunds {
-                    if let index = unexplained.firstIndex(of: amount) { unexplained.remove(at: index) }
-                }
-                return unexplained.isEmpty ? .nothingLeft : .changed
-            }
-            payment.refunds.remove(at: index)
-        }
+        guard payment.bouncedOn == day else { return payment.bouncedOn == nil ? .nothingLeft : .changed }
+        payment.status = .received
         return .returnedMoney(recorded, restored: payment)
+    }
+
+    /// Refunds have no ids, so a line's own is told from the others by its day, its amount and their lines.
+    private static func ofRefund(_ movement: MoneyRemoval.Movement, _ recorded: RecordedPayment) -> PartReversal {
+        var payment = recorded.payment
+        let amount = -movement.part.amount
+        let twins = movement.otherRefunds.count { $0.day == movement.day && $0.amount == amount }
+        if let index = payment.refunds.lastIndex(where: { $0.date == movement.day && $0.amount == amount }),
+            payment.refunds.count(where: { $0.amount == amount }) > twins
+        {
+            payment.refunds.remove(at: index)
+            return .returnedMoney(recorded, restored: payment)
+        }
+        var unexplained = payment.refunds.filter { !$0.isFromHand }
+        for other in movement.otherRefunds {
+            let distance = { (index: Int) in abs(unexplained[index].date.daysSince1970 - other.day.daysSince1970) }
+            let equal = unexplained.indices.filter { unexplained[$0].amount == other.amount }
+            if let nearest = equal.min(by: { distance($0) < distance($1) }) { unexplained.remove(at: nearest) }
+        }
+        // Any refund that staff have entered, and that has no line, may be the corrected one.
+        return unexplained.contains(where: \.isByHand) ? .changed : .nothingLeft
     }
 }

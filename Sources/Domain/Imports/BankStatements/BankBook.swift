@@ -139,7 +139,7 @@ struct BankBook {
     private mutating func subtractLines(from movements: [BankEntry]) -> [BankEntry] {
         var rest = movements
         for (line, amount) in shares(of: movements) {
-            let rank = { (entry: BankEntry) in (abs(entry.money.amount - amount), entry.distance(to: line)) }
+            let rank = { (entry: BankEntry) in entry.misfit(to: amount, of: line) }
             let possible = rest.indices.filter { rest[$0].money.amount.signum() == amount.signum() }
             guard let index = possible.min(by: { rank(rest[$0]) < rank(rest[$1]) }) else { continue }
             let open = rest[index].money
@@ -151,20 +151,19 @@ struct BankBook {
         return rest.filter { $0.money.amount != 0 }
     }
 
-    /// Returns the lines that account for one record's movements. Those with a movement's day and amount come first, so
-    /// that a line whose own movement was removed does not take theirs.
+    /// Returns the lines that account for one record's movements. Those that fit a movement best come first, so that a
+    /// line whose own movement was removed does not take theirs.
     private func shares(of movements: [BankEntry]) -> [(line: LineDecision, amount: Int64)] {
-        var exact: [(line: LineDecision, amount: Int64)] = []
-        var others = exact
+        var shares: [(line: LineDecision, amount: Int64, misfit: (Int64, Int))] = []
         for id in movements.first?.item.claimedIDs ?? [] {
             for line in claims[id] ?? [] {
                 for amount in line.amounts(of: id) {
-                    let isExact = movements.contains { $0.date == line.date && $0.money.amount == amount }
-                    if isExact { exact.append((line, amount)) } else { others.append((line, amount)) }
+                    let best = movements.map { $0.misfit(to: amount, of: line) }.min(by: <)
+                    if let best { shares.append((line, amount, best)) }
                 }
             }
         }
-        return exact + others
+        return shares.sorted { $0.misfit < $1.misfit }.map { ($0.line, $0.amount) }
     }
 }
 
@@ -190,6 +189,11 @@ extension Snapshot {
 extension BankEntry {
     /// Returns the number of days between the entry and a line.
     func distance(to line: LineDecision) -> Int { abs(date.daysSince1970 - line.date.daysSince1970) }
+
+    /// Returns how far the entry is from a part of a line: first in its amount, and then in days.
+    fileprivate func misfit(to amount: Int64, of line: LineDecision) -> (Int64, Int) {
+        (abs(money.amount - amount), distance(to: line))
+    }
 }
 
 extension MoneyItem {

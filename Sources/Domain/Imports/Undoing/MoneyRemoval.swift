@@ -14,8 +14,8 @@ package struct MoneyRemoval: IntendedChange {
         let line: LineID
         package let part: LinePart
         package let day: CalendarDate
-        /// For a refund, the amounts of the same payment's refunds for which other lines account.
-        package let otherRefunds: [Int64]
+        /// For a refund, the same payment's other refunds as the lines have them. Their amounts are positive.
+        package let otherRefunds: [(day: CalendarDate, amount: Int64)]
     }
 
     package let organization: OrganizationID
@@ -30,10 +30,13 @@ extension Snapshot {
     func movements(of line: LineDecision) async throws -> [MoneyRemoval.Movement] {
         var movements: [MoneyRemoval.Movement] = []
         for part in line.parts where part.isKeepers {
-            var otherRefunds: [Int64] = []
+            var otherRefunds: [(day: CalendarDate, amount: Int64)] = []
             if part.action == .refund, let payment = part.target {
-                let others = try await claims(of: [payment], line.organization)[0].filter { $0.id != line.id }
-                otherRefunds = others.flatMap { $0.amounts(of: payment) }.filter { $0 < 0 }.map { -$0 }
+                for other in try await claims(of: [payment], line.organization)[0] {
+                    var amounts = other.amounts(of: payment).filter { $0 < 0 }
+                    if other.id == line.id, let own = amounts.firstIndex(of: part.amount) { amounts.remove(at: own) }
+                    otherRefunds += amounts.map { (other.date, -$0) }
+                }
             }
             movements.append(.init(line: line.id, part: part, day: line.date, otherRefunds: otherRefunds))
         }

@@ -152,6 +152,42 @@ import Testing
         }
     }
 
+    @Test func ofTwoRefundsOnOneDayTheRemainingOneStays() async throws {
+        try await TreasurerScene.run { scene in
+            let gift = try await scene.cheque(10_000, on: "2031-03-01", method: "transfer")
+            var table = try await scene.bankTable(with: ["A", "B"].map { "2031-03-08,Margaret Okafor,\($0),,30.00," })
+            for _ in 0..<2 { try await table.decideFirst(as: "Refund of") }
+            let correction = #"{"refunds": [{"amount": 3000, "date": "2031-03-08", "from": "bank"}]}"#
+            try await scene.create(scene.uri + "/offline-payments/\(gift)/correct", correction)
+
+            let upload = try await "/v1/imports/" + require(scene.items("/imports").first?["id"].string)
+            let body = #"{"decision": "open"}"#
+            try await expectEqual(
+                scene.client.send(.put, upload + "/decisions/2", as: scene.tess, body: body).status,
+                204
+            )
+            try await expectEqual(scene.validGifts(), [NetGift(donor: "Margaret Okafor", amount: 7_000)])
+            try await expectEmpty(scene.bankTable().outdated)
+        }
+    }
+
+    /// The claims of a record are ordered by the digests of their lines, so several references try both orders.
+    @Test(arguments: ["A", "B", "C", "D"]) func aMatchedLineKeepsItsRefundOfTheDayBefore(reference: String) async throws
+    {
+        try await TreasurerScene.run { scene in
+            let gift = try await scene.cheque(10_000, on: "2031-03-01", method: "transfer")
+            let path = scene.uri + "/offline-payments/\(gift)"
+            let refund = #"{"amount": 3000, "date": "2031-03-03", "from": "bank"}"#
+            try await scene.create(path + "/refunds", refund)
+            var table = try await scene.bankTable(with: ["2031-03-04,Margaret Okafor,\(reference),,30.00,"])
+            try await table.decideFirst(as: "Recorded")
+            table = try await scene.bankTable(with: ["2031-03-08,Margaret Okafor,\(reference),,30.00,"])
+            try await table.decideFirst(as: "Refund of")
+            try await scene.create(path + "/correct", #"{"refunds": [\#(refund)]}"#)
+            try await expectEqual(scene.bankTable().outdated.map { $0.day.prefix(5) }, ["8 Mar"])
+        }
+    }
+
     @Test func aRepeatedRowKeepsACorrectionByStaff() async throws {
         try await TreasurerScene.run { scene in
             try await Self.book("T1,Ada,100", in: scene)
