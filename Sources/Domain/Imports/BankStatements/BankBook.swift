@@ -114,12 +114,13 @@ struct BankBook {
     }
 
     private mutating func addMovements(of item: MoneyItem, _ payment: OfflinePayment) {
-        // Skip the refunds that a file has booked, because their decisions do not name the gift.
-        let imported = item.id.kind.isGift ? payment.refunds.filter { !$0.isByHand }.map(\.date) : []
+        // A statement that was confirmed as an import has the lines of its refunds, but they do not name the gift.
+        let isFromStatement = item.id.kind.isGift && claims[item.id]?.contains(where: \.parts.isEmpty) == true
+        let skipped = isFromStatement ? payment.refunds.filter { !$0.isByHand }.map(\.date) : []
         let movements = payment.movements.filter {
             $0.account != .hand || $0.kind == .bounced && item.depositedOn != nil
         }
-        .filter { $0.kind != .refunded || !imported.contains($0.date) || claims[item.id]?.isEmpty != false }
+        .filter { $0.kind != .refunded || !skipped.contains($0.date) }
         let rest = subtractLines(from: movements.map { BankEntry(.match, item, $0.kind, $0.amount, on: $0.date) })
         entries += rest
         if payment.inHand > 0, item.depositedOn == nil {

@@ -42,6 +42,25 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true]) func aRefundFromAListOfGiftsMatchesItsLine(isRefundFirst: Bool) async throws {
+        try await TreasurerScene.run { scene in
+            let header = "Transaction ID,Date,Name,Amount,Method,Refunded amount"
+            let list = try await scene.previewStatement(
+                ["T1,2031-03-02,Ada Alder,100,Bank transfer,30"],
+                header: header
+            )
+            try await scene.create(list + "/confirm")
+            let lines = ["2031-03-02,Ada Alder,,100.00,,", "2031-03-04,Ada Alder,,,30.00,"]
+            for line in isRefundFirst ? lines.reversed() : lines {
+                var table = try await scene.bankTable(with: [line])
+                try await table.decideFirst(as: "Recorded")
+                expectEmpty(table.outdated)
+            }
+            try await expect(scene.bankTable().isReconciled)
+            try await expectEqual(scene.validGifts(), [NetGift(donor: "Ada Alder", amount: 7_000)])
+        }
+    }
+
     @Test func aDistantRecordMatchesAndAMistypedOneRemains() async throws {
         try await TreasurerScene.run { scene in
             try await scene.recordTransfer(4_000, from: "Ada Alder", on: "2031-02-24")
