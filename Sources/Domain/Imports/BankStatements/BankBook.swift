@@ -17,6 +17,8 @@ package struct BankEntry: Sendable {
     package fileprivate(set) var money: Money
     /// The deposit, if the entry is one of its items. Some banks list each item on a line of its own.
     fileprivate(set) var deposit: MoneyItem?
+    /// Whether a statement that was confirmed as an import may have the entry's line, without naming the record.
+    fileprivate var mayHaveLine = false
 
     /// Identifies the entry. It changes whenever something changes that staff have seen and that affects the booking.
     var key: String { "\(action) \(item.id.kind.rawValue) \(item.id.id) \(date) \(money.amount)" }
@@ -65,9 +67,13 @@ struct BankBook {
     private(set) var covered: [LineID: Int64] = [:]
     /// The decided lines of statements that account for each record.
     private var claims: [MoneyReference: [LineDecision]] = [:]
+    /// The imports that may have booked refunds. They are read only if a gift with a line has such a refund.
+    private var imports: [GiftImport] = []
 
     /// The recorded movements that a statement should show, and that no line explains.
-    var unexplained: [BankEntry] { entries.filter { $0.action == .match && $0.deposit == nil && !$0.isElsewhere } }
+    var unexplained: [BankEntry] {
+        entries.filter { $0.action == .match && $0.deposit == nil && !$0.isElsewhere && !$0.mayHaveLine }
+    }
     var explainingLines: [LineDecision] { explained.flatMap { lines(explaining: $0.item) } }
 
     func lines(explaining item: MoneyItem) -> [LineDecision] { claims[item.id] ?? [] }
@@ -92,6 +98,10 @@ struct BankBook {
         var seen: Set<MoneyReference> = []
         let ids = items.filter { !$0.isDue }.flatMap(\.claimedIDs).filter { seen.insert($0).inserted }
         claims = Dictionary(uniqueKeysWithValues: zip(ids, try await snapshot.bankClaims(of: ids, organization)))
+        if items.contains(where: { !importedRefunds(of: $0).isEmpty }) {
+            let all = snapshot.all(GiftImport.byOrganization, under: ImportKeys.imports(of: organization))
+            imports = try await all.collect { !$0.record.isReconciled }.map(\.record)
+        }
         var deposits: [MoneyReference: (item: MoneyItem, unexplained: Int64)] = [:]
         for item in items where item.payment == nil && (item.money.amount != 0 || item.id.kind == .invoice) {
             let whole = BankEntry(item.isDue ? .pay : .match, item, .received, item.money.amount, on: item.date)
@@ -115,14 +125,18 @@ struct BankBook {
 
     private mutating func addMovements(of item: MoneyItem, _ payment: OfflinePayment) {
         // A statement that was confirmed as an import has the lines of its refunds, but they do not name the gift.
-        let isFromStatement = item.id.kind.isGift && claims[item.id]?.contains(where: \.parts.isEmpty) == true
-        let skipped = isFromStatement ? payment.refunds.filter { !$0.isByHand }.map(\.date) : []
+        let imported = importedRefunds(of: item)
+        let skipped = imported.filter { !isFromList($0) }.map(\.date)
         let movements = payment.movements.filter {
             $0.account != .hand || $0.kind == .bounced && item.depositedOn != nil
         }
         .filter { $0.kind != .refunded || !skipped.contains($0.date) }
         let rest = subtractLines(from: movements.map { BankEntry(.match, item, $0.kind, $0.amount, on: $0.date) })
-        entries += rest
+        let isInImport = claims[item.id]?.contains(where: \.parts.isEmpty) == true
+        for var entry in rest {
+            entry.mayHaveLine = isInImport && entry.movement == .refunded && imported.contains { $0.date == entry.date }
+            entries.append(entry)
+        }
         if payment.inHand > 0, item.depositedOn == nil {
             entries.append(BankEntry(.deposit, item, .received, payment.inHand, on: payment.date))
         }
@@ -134,6 +148,19 @@ struct BankBook {
         if payment.method.finalAccount == .bank, payment.net.amount > 0, !isChequeInHand {
             entries.append(BankEntry(.refund, item, .refunded, -payment.net.amount, on: payment.date))
         }
+    }
+
+    /// Returns the refunds that files have booked for a gift that has a line.
+    private func importedRefunds(of item: MoneyItem) -> [OfflineRefund] {
+        guard item.id.kind.isGift, claims[item.id]?.isEmpty == false else { return [] }
+        return item.payment?.refunds.filter { !$0.isByHand } ?? []
+    }
+
+    /// An organization's imports run one at a time, so the time of a refund tells which one has booked it.
+    private func isFromList(_ refund: OfflineRefund) -> Bool {
+        let started = imports.compactMap { upload in upload.confirmedAt.map { (time: $0, upload: upload) } }
+        let origin = started.filter { $0.time <= refund.recordedAt }.max { $0.time < $1.time }
+        return origin?.upload.isStatement == false
     }
 
     /// Returns the part of one record's movements that no line explains.

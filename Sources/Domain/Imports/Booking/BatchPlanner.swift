@@ -104,7 +104,7 @@ struct BatchPlanner {
         var wanted = digests.compactMap { storedRows[$0]?.source?.gift }
         for row in candidates {
             if let match = row.confirmedMatch, match.kind == .offlineGift { wanted.append(OfflineGiftID(match.id)) }
-            if row.reducesGift, let gift = finalDecision(of: row)?.offlineGift { wanted.append(gift) }
+            if row.reducesGift, let gift = finalDecision(of: row)?.refundableGift { wanted.append(gift) }
             if row.reducesGift || row.transaction != nil { wanted += row.contents.compactMap { storedRows[$0]?.gift } }
         }
         try await loadGifts(wanted)

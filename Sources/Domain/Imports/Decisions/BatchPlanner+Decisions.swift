@@ -58,7 +58,7 @@ extension BatchPlanner {
     /// Plans a row that has a final decision. It can only add a refund to the decision's gift.
     mutating func follow(_ decision: LineDecision, _ candidate: ImportCandidate) {
         verdict = Verdict(standing: .known, gift: decision.offlineGift?.rawValue)
-        guard candidate.mayResemble, let gift = decision.offlineGift.flatMap({ gifts[$0] }) else { return }
+        guard candidate.mayResemble, let gift = decision.refundableGift.flatMap({ gifts[$0] }) else { return }
         verdict.addsRefund = addRefunds(of: candidate, to: gift)
     }
 

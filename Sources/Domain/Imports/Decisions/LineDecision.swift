@@ -89,6 +89,14 @@ package struct LineDecision: DatedRecord, Hashable {
         }
     }
 
+    /// The gift to which a file's refunds of the line apply. Staff may have matched it in a reconciliation.
+    var refundableGift: OfflineGiftID? {
+        guard parts.count == 1, money.amount > 0, let target = parts[0].target, target.kind == .offlineGift else {
+            return offlineGift
+        }
+        return OfflineGiftID(target.id)
+    }
+
     /// The recorded money that the line accounts for.
     var claims: [MoneyReference] {
         var seen: Set<MoneyReference> = []

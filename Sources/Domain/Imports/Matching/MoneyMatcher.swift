@@ -222,9 +222,9 @@ final class MoneyMatcher {
         let layout = upload.layout?.fingerprint
         for (index, line) in lines.enumerated() {
             all[index].recorded = all[index].recorded.compactMap { match in
-                guard match.basis != .id, let claim = claims[match.id]?.first(where: { $0.layout == layout }) else {
-                    return match
-                }
+                // The line of a refund or a bounce does not account for the money's arrival.
+                let arrival = claims[match.id]?.first { $0.layout == layout && $0.money.amount > 0 }
+                guard match.basis != .id, let claim = arrival else { return match }
                 if isStatement, claim.date != line.entry.date { return nil }
                 return MoneyMatch(
                     id: match.id,

@@ -42,22 +42,47 @@ import Testing
         }
     }
 
-    @Test(arguments: [false, true]) func aRefundFromAListOfGiftsMatchesItsLine(isRefundFirst: Bool) async throws {
+    private static func importRefundedGift(of name: String, in scene: TreasurerScene) async throws {
+        let header = "Transaction ID,Date,Name,Amount,Method,Refunded amount"
+        let list = try await scene.previewStatement(["T1,2031-03-02,\(name),100,Bank transfer,30"], header: header)
+        try await scene.create(list + "/confirm")
+    }
+
+    @Test(arguments: [false, true], [false, true])
+    func aRefundFromAListOfGiftsMatchesItsLine(isRefundFirst: Bool, isGiftThroughAPI: Bool) async throws {
         try await TreasurerScene.run { scene in
-            let header = "Transaction ID,Date,Name,Amount,Method,Refunded amount"
-            let list = try await scene.previewStatement(
-                ["T1,2031-03-02,Ada Alder,100,Bank transfer,30"],
-                header: header
-            )
-            try await scene.create(list + "/confirm")
+            try await Self.importRefundedGift(of: "Ada Alder", in: scene)
             let lines = ["2031-03-02,Ada Alder,,100.00,,", "2031-03-04,Ada Alder,,,30.00,"]
             for line in isRefundFirst ? lines.reversed() : lines {
+                if isGiftThroughAPI, line == lines[0] {
+                    try await scene.confirmStatement(scene.previewStatement([line]))
+                    continue
+                }
                 var table = try await scene.bankTable(with: [line])
                 try await table.decideFirst(as: "Recorded")
                 expectEmpty(table.outdated)
             }
             try await expect(scene.bankTable().isReconciled)
             try await expectEqual(scene.validGifts(), [NetGift(donor: "Ada Alder", amount: 7_000)])
+        }
+    }
+
+    @Test(arguments: [false, true]) func aConfirmedStatementExplainsItsRefund(isFromList: Bool) async throws {
+        try await TreasurerScene.run { scene in
+            let lines = ["2031-03-02,Margaret Okafor,,100.00,,100.00", "2031-03-04,Margaret Okafor,,,30.00,70.00"]
+            if isFromList {
+                try await Self.importRefundedGift(of: "Margaret Okafor", in: scene)
+            } else {
+                try await scene.cheque(10_000, on: "2031-03-02", method: "transfer")
+                var table = try await scene.bankTable(with: [lines[0]])
+                try await table.decideFirst(as: "Recorded")
+            }
+
+            let upload = try await scene.previewStatement(lines)
+            try await scene.json(.patch, upload, #"{"bank": true, "acceptProposals": true}"#)
+            try await scene.confirmStatement(upload, #""answers": [{"line": 3, "answer": "deduct"}]"#)
+            try await expectEqual(scene.validGifts(), [NetGift(donor: "Margaret Okafor", amount: 7_000)])
+            try await expect(scene.bankTable().isReconciled)
         }
     }
 
