@@ -222,9 +222,11 @@ final class MoneyMatcher {
         let layout = upload.layout?.fingerprint
         for (index, line) in lines.enumerated() {
             all[index].recorded = all[index].recorded.compactMap { match in
-                // The line of a refund or a bounce does not account for the money's arrival.
-                let arrival = claims[match.id]?.first { $0.layout == layout && $0.money.amount > 0 }
-                guard match.basis != .id, let claim = arrival else { return match }
+                // The line of a later refund or bounce leaves the money's arrival to be matched.
+                let claim = claims[match.id]?.first { other in
+                    other.layout == layout && (other.money.amount > 0 || other.date <= line.entry.date)
+                }
+                guard match.basis != .id, let claim else { return match }
                 if isStatement, claim.date != line.entry.date { return nil }
                 return MoneyMatch(
                     id: match.id,

@@ -86,6 +86,16 @@ import Testing
         }
     }
 
+    @Test func aPaymentAfterARefundIsANewGift() async throws {
+        try await TreasurerScene.run { scene in
+            try await scene.cheque(10_000, on: "2031-03-02", method: "transfer")
+            var table = try await scene.bankTable(with: ["2031-03-04,Margaret Okafor,,,100.00,0.00"])
+            try await table.decideFirst(as: "Refund of")
+            try await scene.confirmStatement(scene.previewStatement(["2031-03-05,Margaret Okafor,,100.00,,100.00"]))
+            try await expectEqual(scene.validGifts().map(\.amount), [0, 10_000])
+        }
+    }
+
     @Test func aDistantRecordMatchesAndAMistypedOneRemains() async throws {
         try await TreasurerScene.run { scene in
             try await scene.recordTransfer(4_000, from: "Ada Alder", on: "2031-02-24")
