@@ -58,7 +58,7 @@ extension PartyCommitments {
         return balance.writtenOff > 0 && (reopened.due != due || hasOldGift)
     }
 
-    /// Returns whether staff have written off what a gift left due. That write-off would grow without the gift.
+    /// Returns whether removing a gift would increase an amount that staff have written off.
     func hasWriteOff(after gift: Commitment.GiftReference) -> Bool {
         let settling = settlingGifts.filter { $0 != gift }
         // The other gifts of a commitment would make up for the gift, and then cover less of their later commitments.

@@ -49,7 +49,7 @@ enum PartReversal {
         return .returnedMoney(recorded, restored: payment)
     }
 
-    /// Refunds have no ids, so a line's own is told from the others by its day, its amount and their lines.
+    /// Refunds have no ids, so this finds the line's refund by its day and amount, and by what other lines claim.
     private static func ofRefund(_ movement: MoneyRemoval.Movement, _ recorded: RecordedPayment) -> PartReversal {
         var payment = recorded.payment
         let amount = -movement.part.amount

@@ -156,7 +156,7 @@ struct BankBook {
         return item.payment?.refunds.filter { !$0.isByHand } ?? []
     }
 
-    /// An organization's imports run one at a time, so the time of a refund tells which one has booked it.
+    /// An organization's imports run one at a time, so a refund's time identifies the import that booked it.
     private func isFromList(_ refund: OfflineRefund) -> Bool {
         let started = imports.compactMap { upload in upload.confirmedAt.map { (time: $0, upload: upload) } }
         let origin = started.filter { $0.time <= refund.recordedAt }.max { $0.time < $1.time }

@@ -119,7 +119,7 @@ struct BookedMoney {
     /// Returns whether a dependent blocks the removal of a gift or a sale, as a deposit does.
     func isInUse(_ money: MoneyReference) -> Bool { dependents[money]?.contains { $0.effect == .blocks } == true }
 
-    /// Returns whether staff have written off what a gift left due. No other act of theirs blocks a gift's removal.
+    /// Returns whether a write-off relies on a gift. A write-off is a gift's only blocking dependent of kind `staff`.
     func hasWriteOff(after gift: OfflineGiftID) -> Bool {
         let all = dependents[MoneyReference(gift)] ?? []
         return all.contains { $0.effect == .blocks && $0.kind == KeptMoney.Reason.staff.name }
